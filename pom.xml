@@ -367,8 +367,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- simulated threads have a scheduler of their own -->
-          <argLine>${davit.jvm.args} --add-opens=java.base/java.lang=ALL-UNNAMED -Xmx1g</argLine>
+          <!-- simulated threads have a scheduler of their own; those of machines that died never end, and must not be kept -->
+          <argLine>${davit.jvm.args} --add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false -Xmx1g</argLine>
           <skip>${surefire.skip}</skip>
           <trimStackTrace>false</trimStackTrace>
         </configuration>

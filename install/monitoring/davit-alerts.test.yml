@@ -365,6 +365,16 @@ tests:
             exp_annotations:
               summary: "An operation has been acting on cluster prod for more than an hour."
               runbook: docs/alerts.md#davitoperationstuck
+  # an operation that was paused until its window opened is not stuck
+  - interval: 1m
+    input_series:
+      - series: 'davit_cluster_operation_running{cluster="prod"}'
+        values: '0x60 1x40'
+      - series: 'davit_cluster_operation_started_timestamp_seconds{cluster="prod"}'
+        values: '60x100'
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: DavitOperationStuck
   # an operation that ended long ago is not stuck
   - interval: 1m
     input_series:

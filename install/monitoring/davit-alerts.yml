@@ -117,7 +117,7 @@ groups:
           summary: "Host {{ $labels.host }} of cluster {{ $labels.cluster }} is not as it was applied, in {{ $value }} things."
           runbook: docs/alerts.md#davitdrift
       - alert: DavitOperationStuck
-        expr: (davit_cluster_operation_running == 1) and on (cluster) (time() - davit_cluster_operation_started_timestamp_seconds > 3600)
+        expr: (davit_cluster_operation_running == 1) and (min_over_time(davit_cluster_operation_running[1h]) == 1) and on (cluster) (time() - davit_cluster_operation_started_timestamp_seconds > 3600)
         for: 1m
         labels:
           severity: warning

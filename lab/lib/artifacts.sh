@@ -51,6 +51,16 @@ etcd_ready() {
   done
 }
 
+# Folders below DAVIT_ETCD with etcd, etcdctl and etcdutl, as an unpacked release has them: "VERSION FOLDER", one a line.
+etcd_given() {
+  local file
+  [ -n "${DAVIT_ETCD-}" ] || return 0
+  for file in "$DAVIT_ETCD"/*/etcd; do
+    [ -x "$file" ] || die "cannot find etcd: $DAVIT_ETCD (DAVIT_ETCD) has no folders with one" "unpack releases of etcd there, or unset it"
+    printf '%s %s\n' "$("$file" --version | sed -n 's/^etcd Version: //p')" "${file%/*}"
+  done
+}
+
 kubectl_ready() { [ -e "$STATE/artifacts/kubectl" ] || locked "$STATE/artifacts/lock" kubectl_unpack; }
 
 # Runs the real kubectl or etcdctl (of the newer etcd) in the run's network.

@@ -36,6 +36,19 @@ publish_etcd() {
   done
 }
 
+publish_given_etcd() {
+  local given version folder tag name
+  given=$(etcd_given)
+  [ -n "$given" ] || return 0
+  while read -r version folder; do
+    tag=$MIRROR_DIR/releases/etcd-io/etcd/v$version name=etcd-v$version-linux-$ARCH
+    [ -e "$tag/SHA256SUMS" ] && continue
+    mkdir -p "$tag"
+    tar -C "$folder" --owner=0 --group=0 --transform "s,^,$name/," -chf - etcd etcdctl etcdutl | gzip -1n >"$tag/$name.tar.gz"
+    (cd "$tag" && sha256sum -- *.tar.gz >SHA256SUMS)
+  done <<<"$given"
+}
+
 publish_k3s() { # BINARIES, one a line
   local file
   while read -r file; do publish_k3s_version "$file"; done <<<"$1"
@@ -88,7 +101,10 @@ mirror_versions() {
   etcd_ready
   {
     while read -r file; do k3s_version_line "$file"; done <<<"$files" | sort -V
-    for suite in "${ETCD_SUITES[@]}"; do echo "etcd $(<"$(etcd_folder "$suite")/version")"; done | sort -V
+    {
+      for suite in "${ETCD_SUITES[@]}"; do cat "$(etcd_folder "$suite")/version"; done
+      etcd_given | cut -d' ' -f1
+    } | sort -uV | sed 's/^/etcd /'
   } | jq -Rnc '[inputs] | map(select(startswith("k3s "))) as $k3s
     | {k3s: ($k3s[-1] | split(" ")[2]), k3sAll: ($k3s | map(split(" ")[2])), etcd: map(select(startswith("etcd ")) | split(" ")[1]),
        k3sStandIn: ($k3s[-1] | contains("stand-in"))}'
@@ -107,6 +123,7 @@ mirror_up_locked() {
   binaries=$(k3s_binaries)
   base_ready
   publish_etcd
+  publish_given_etcd
   publish_k3s "$binaries"
   living_process "$MIRROR_DIR/process" >/dev/null && return 0
   machine_register

@@ -57,14 +57,14 @@ class Etcd:
 
 def main(folder, stop, *addresses):
     etcd = Etcd(folder, list(addresses))
-    acknowledged, slowest = 0, 0
+    acknowledged, slowest, first = 0, 0, time.time()
     while not os.path.exists(stop):
         begun = time.time()
         etcd.patiently('/v3/kv/put', {'key': text('%s%08d' % (PREFIX, acknowledged)), 'value': text('x' * 100)})
         acknowledged += 1
         took = time.time() - begun
         slowest = max(slowest, took)
-        time.sleep(max(0, EVERY - took))
+        time.sleep(max(0, first + acknowledged * EVERY - time.time()))  # what came late is made up for
     found = etcd.patiently('/v3/kv/range', {'key': text(PREFIX), 'range_end': text(PREFIX + '~'), 'keys_only': True})
     there = {base64.b64decode(each['key']).decode() for each in found.get('kvs', [])}
     lost = [each for each in range(acknowledged) if '%s%08d' % (PREFIX, each) not in there]

@@ -374,6 +374,7 @@ public final class Bench {
             case ControllerWork.EndCluster _ -> ended = true;
             case ControllerWork.AwaitBoot await -> fleet.boot(await.host());
             case ControllerWork.Pause _,
+                    ControllerWork.InWindow _,
                     ControllerWork.AwaitTurn _,
                     ControllerWork.AwaitVirtualIp _,
                     ControllerWork.MayRestart _,

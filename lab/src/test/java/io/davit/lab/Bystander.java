@@ -7,8 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
@@ -40,6 +42,30 @@ final class Bystander implements AutoCloseable {
     static Bystander ofApi(ExampleCluster cluster) throws IOException {
         return new Bystander(
                 cluster.lab, Duration.ofSeconds(60), "api-client.py", cluster.kubeconfig());
+    }
+
+    /** Writes into etcd a hundred times a second, at any of these, with the certificate of s1. */
+    static Bystander ofEtcd(ExampleCluster cluster, Stream<String> addresses) throws IOException {
+        Path certificates = Files.createTempDirectory(cluster.kubeconfig().getParent(), "server");
+        for (String file : List.of("ca.crt", "client.crt", "client.key")) {
+            cluster.lab
+                    .lab("copy", "s1:/etc/rancher/k3s/etcd/" + file, certificates.toString())
+                    .ok();
+        }
+        return new Bystander(
+                cluster.lab,
+                Duration.ofSeconds(150),
+                "etcd-writer.py",
+                certificates,
+                addresses.toArray(String[]::new));
+    }
+
+    /** Ends it; nothing has failed for it, and nothing is lost. */
+    JsonNode noticedNothing(String meanwhile) throws IOException, InterruptedException {
+        JsonNode noticed = noticed(meanwhile);
+        assertThat(noticed.path("failures")).as(noticed.toString()).isEmpty();
+        assertThat(noticed.path("lost")).as(noticed.toString()).isEmpty();
+        return noticed;
     }
 
     /** Ends it, and prints what it noticed: numbers, and how many of each list. */

@@ -1,5 +1,6 @@
 package io.davit.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -7,9 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The hosts of an example with Davit on them, and the ways to talk to it. */
 final class ExampleCluster implements AutoCloseable {
@@ -85,6 +91,81 @@ final class ExampleCluster implements AutoCloseable {
         Path file = work.resolve(name);
         Files.writeString(file, text.isEmpty() ? yaml : yaml.replace(text, replacement));
         return file;
+    }
+
+    /** The example with these versions. */
+    Path specOf(String k3s, String etcd) throws IOException {
+        Path file = spec("versions.yaml", "", "");
+        return Files.writeString(
+                file,
+                Files.readString(file)
+                        .replaceFirst("(?m)^    version: v.*$", "    version: " + k3s)
+                        .replaceFirst("(?m)^    version: [0-9].*$", "    version: " + etcd));
+    }
+
+    /** Of k3s, one for each node. */
+    List<String> nodeVersions() throws IOException {
+        return List.of(
+                kubectl("get", "nodes", "-o", "jsonpath={.items[*].status.nodeInfo.kubeletVersion}")
+                        .ok()
+                        .split(" "));
+    }
+
+    /** The newest of the snapshots that are like this, as {@code davit etcd snapshots} tells it. */
+    JsonNode newestSnapshot(Predicate<JsonNode> wanted) {
+        return new ObjectMapper()
+                .readTree(davit("etcd", "snapshots", example.cluster(), "-o", "json").ok())
+                .path("snapshots")
+                .valueStream()
+                .filter(wanted)
+                .max(Comparator.comparing(it -> it.path("name").asString()))
+                .orElseThrow();
+    }
+
+    /** etcd has just these members, all with a vote and with the same data. */
+    void assertMembers(List<String> members) {
+        String first = members.getFirst();
+        var listed = new TreeSet<String>();
+        for (String line : etcdctl(first, example.address(first), "member", "list").lines()) {
+            String[] fields = line.split(", ", -1);
+            assertThat(fields[1]).as(line).isEqualTo("started");
+            assertThat(fields[5]).as("a learner: " + line).isEqualTo("false");
+            listed.add(fields[3]);
+        }
+        assertThat(listed)
+                .containsExactlyInAnyOrderElementsOf(
+                        members.stream()
+                                .map(it -> "https://" + example.address(it) + ":2380")
+                                .toList());
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> {
+                    var status =
+                            new ObjectMapper()
+                                    .readTree(
+                                            etcdctl(
+                                                            first,
+                                                            example.address(first),
+                                                            "endpoint",
+                                                            "status",
+                                                            "-w",
+                                                            "json")
+                                                    .ok());
+                    String revision = "--rev=" + status.at("/0/Status/header/revision").asLong();
+                    var hashes = new TreeSet<String>();
+                    for (String member : members) {
+                        hashes.add(
+                                etcdctl(
+                                                member,
+                                                example.address(member),
+                                                "endpoint",
+                                                "hashkv",
+                                                revision)
+                                        .ok()
+                                        .strip()
+                                        .split(", ", -1)[1]);
+                    }
+                    assertThat(hashes).hasSize(1);
+                });
     }
 
     Lab.Said davit(String... arguments) {

@@ -11,6 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** One run of the lab, driven by the same commands that people type. */
 final class Lab implements AutoCloseable {
@@ -67,6 +69,20 @@ final class Lab implements AutoCloseable {
                 Files.newDirectoryStream(home.resolve("install/target"), "davit-agent_*.deb")) {
             return files.iterator().next();
         }
+    }
+
+    /**
+     * What the mirror has, the oldest first.
+     *
+     * @param program "k3sAll" or "etcd"
+     */
+    List<String> versions(String program) {
+        return new ObjectMapper()
+                .readTree(lab("mirror", "versions").ok())
+                .path(program)
+                .valueStream()
+                .map(JsonNode::asString)
+                .toList();
     }
 
     Said up(String... hosts) {

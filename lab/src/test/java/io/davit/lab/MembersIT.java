@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -82,61 +81,14 @@ class MembersIT {
     /** Nothing that etcd has acknowledged meanwhile is lost, and all members have the same. */
     private void whileSomebodyWrites(String what, List<String> members, Work work)
             throws Exception {
-        Path certificates = Files.createTempDirectory(cluster.kubeconfig().getParent(), "server");
-        for (String file : List.of("ca.crt", "client.crt", "client.key")) {
-            cluster.lab
-                    .lab("copy", "s1:/etc/rancher/k3s/etcd/" + file, certificates.toString())
-                    .ok();
-        }
         try (var writer =
-                new Bystander(
-                        cluster.lab,
-                        Duration.ofSeconds(150),
-                        "etcd-writer.py",
-                        certificates,
-                        HOSTS.address("e1"),
-                        HOSTS.address("e2"),
-                        HOSTS.address("e3"),
-                        HOSTS.address("e4"),
-                        HOSTS.address("e5"))) {
+                Bystander.ofEtcd(cluster, HOSTS.hosts().stream().limit(5).map(HOSTS::address))) {
             work.run();
             JsonNode counted = writer.noticed(what);
             assertThat(counted.path("lost")).as(counted.toString()).isEmpty();
             assertThat(counted.path("acknowledged").asInt()).isGreaterThan(100);
         }
-        assertMembers(members);
-    }
-
-    private void assertMembers(List<String> members) {
-        String first = members.getFirst();
-        var listed = new TreeSet<String>();
-        etcdctl(first, "member", "list")
-                .lines()
-                .forEach(line -> {
-                    String[] fields = line.split(", ", -1);
-                    assertThat(fields[1]).as(line).isEqualTo("started");
-                    assertThat(fields[5]).as("a learner: " + line).isEqualTo("false");
-                    listed.add(fields[3]);
-                });
-        assertThat(listed)
-                .containsExactlyInAnyOrderElementsOf(
-                        members.stream()
-                                .map(it -> "https://" + HOSTS.address(it) + ":2380")
-                                .toList());
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> {
-                    var hashes = new TreeSet<String>();
-                    for (String member : members) {
-                        String[] hash =
-                                etcdctl(member, "endpoint", "hashkv").strip().split(", ", -1);
-                        hashes.add(hash[1]);
-                    }
-                    assertThat(hashes).hasSize(1);
-                });
-    }
-
-    private String etcdctl(String host, String... arguments) {
-        return cluster.etcdctl(host, HOSTS.address(host), arguments).ok();
+        cluster.assertMembers(members);
     }
 
     /** Applies until it is done: who is killed on the way may end an apply. */
@@ -251,7 +203,7 @@ class MembersIT {
                 .until(() -> cluster.plan(spec).toString().contains("--unreachable e4"));
         var apply = cluster.apply(spec, "--yes", "--unreachable", "e4");
         assertThat(apply.exitCode()).as(apply.toString()).isZero();
-        assertMembers(List.of("e1", "e2", "e5"));
+        cluster.assertMembers(List.of("e1", "e2", "e5"));
         assertThat(cluster.apply(spec).out()).contains("Nothing to do");
 
         // from its old disk it finds nobody who takes it for a member
@@ -259,7 +211,7 @@ class MembersIT {
         assertThat(boot.toString())
                 .as("systemd waits for etcd as long as the lab waits for the boot")
                 .contains("etcd.service/start running");
-        assertMembers(List.of("e1", "e2", "e5"));
+        cluster.assertMembers(List.of("e1", "e2", "e5"));
     }
 
     /** e3 has been in no cluster since it left. */

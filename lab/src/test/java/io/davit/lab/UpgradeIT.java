@@ -2,14 +2,17 @@ package io.davit.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,7 +25,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
 /**
@@ -55,6 +57,27 @@ class UpgradeIT {
                "admissionReviewVersions": ["v1"]}]}
             """;
 
+    private static final String WRITER =
+            """
+            {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "writer-NODE"},
+             "spec": {"replicas": 1, "selector": {"matchLabels": {"writer": "NODE"}},
+              "template": {"metadata": {"labels": {"writer": "NODE"}},
+               "spec": {"nodeSelector": {"kubernetes.io/hostname": "NODE"},
+                "volumes": [{"name": "v", "hostPath": {"path": "/var/tmp"}}],
+                "containers": [{"name": "c", "image": "rancher/mirrored-library-busybox:1.36.1",
+                 "command": ["sh", "-c", "while sleep 1; do date +%s >>/v/written; done"],
+                 "volumeMounts": [{"name": "v", "mountPath": "/v"}]}]}}}}
+            """;
+
+    private static final String SMOKE =
+            """
+            {"apiVersion": "batch/v1", "kind": "CronJob", "metadata": {"name": "smoke"},
+             "spec": {"schedule": "@yearly", "suspend": true, "jobTemplate": {"spec": {"backoffLimit": 0,
+              "template": {"spec": {"restartPolicy": "Never",
+               "containers": [{"name": "c", "image": "rancher/mirrored-library-busybox:1.36.1",
+                "command": ["COMMAND"]}]}}}}}}
+            """;
+
     private ExampleCluster cluster;
     private Path programs;
     private List<String> allK3s = List.of();
@@ -66,36 +89,26 @@ class UpgradeIT {
     @BeforeAll
     void register() throws Exception {
         programs = Files.createTempDirectory("davit-k3s");
+        // none is newer than the stand-in itself: the lab may have cgroup v1
         var lab =
-                new Lab(
-                        "it-upgrade",
-                        ExampleCluster.REAL_K3S
-                                ? Map.of()
-                                : Map.of("DAVIT_K3S", standIns().toString()));
-        JsonNode versions = new ObjectMapper().readTree(lab.lab("mirror", "versions").ok());
-        var k3s = versions.path("k3sAll").valueStream().map(JsonNode::asString).toList();
+                ExampleCluster.REAL_K3S
+                        ? new Lab("it-upgrade")
+                        : StandIns.lab(
+                                "it-upgrade",
+                                programs,
+                                "v1.31.14+k3s1",
+                                "v1.32.10+k3s1",
+                                "v1.33.2+k3s1",
+                                "v1.34.1+k3s1");
+        var k3s = lab.versions("k3sAll");
         assumeThat(k3s).as("DAVIT_K3S names a folder with two versions").hasSizeGreaterThan(1);
         allK3s = k3s;
         oldK3s = k3s.getFirst();
         newK3s = k3s.get(1);
-        var etcd = versions.path("etcd").valueStream().map(JsonNode::asString).toList();
-        newEtcd = etcd.getLast();
+        var etcd = lab.versions("etcd");
+        newEtcd = etcd.get(1);
         oldEtcd = ExampleCluster.REAL_K3S ? newEtcd : etcd.getFirst(); // 3.4 is too old for it
         cluster = ExampleCluster.registered(lab, Example.HIGHLY_AVAILABLE, HOSTS);
-    }
-
-    /** The stand-in, and the same that says older versions: the lab may have cgroup v1. */
-    private Path standIns() throws IOException {
-        String program = Files.readString(new Lab("it-upgrade").home().resolve("lab/k3s/k3s"));
-        for (String version :
-                List.of("v1.31.14+k3s1", "v1.32.10+k3s1", "v1.33.2+k3s1", "v1.34.1+k3s1")) {
-            Path file = Files.createDirectories(programs.resolve(version)).resolve("k3s");
-            Files.writeString(
-                    file,
-                    program.replaceFirst("(?m)^VERSION = '[^']*'$", "VERSION = '" + version + "'"));
-            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
-        }
-        return programs;
     }
 
     @AfterAll
@@ -107,12 +120,7 @@ class UpgradeIT {
     }
 
     private Path spec(String k3s, String etcd) throws IOException {
-        Path file = cluster.spec("upgrade.yaml", "", "");
-        String yaml = Files.readString(file);
-        return Files.writeString(
-                file,
-                yaml.replaceFirst("(?m)^    version: v.*$", "    version: " + k3s)
-                        .replaceFirst("(?m)^    version: [0-9].*$", "    version: " + etcd));
+        return cluster.specOf(k3s, etcd);
     }
 
     @Test
@@ -120,23 +128,43 @@ class UpgradeIT {
     void aClusterOfTheOlderVersionsComesUp() throws Exception {
         var apply = cluster.apply(spec(oldK3s, oldEtcd));
         assertThat(apply.exitCode()).as(apply.toString()).isZero();
-        assertThat(versions()).hasSize(5).containsValue(oldK3s).doesNotContainValue(newK3s);
+        assertThat(cluster.nodeVersions()).hasSize(5).containsOnly(oldK3s);
+        cluster.podsMayRun("w1", "w2");
+        for (String worker : ExampleCluster.WORKERS) {
+            create(WRITER.replace("NODE", worker));
+        }
+        await().atMost(Duration.ofMinutes(2)).until(() -> pods().size() == 2);
     }
 
-    /** By node. */
-    private Map<String, String> versions() throws IOException {
-        var versions = new TreeMap<String, String>();
-        new ObjectMapper()
-                .readTree(cluster.kubectl("get", "nodes", "-o", "json").ok())
+    private void create(String object) throws IOException {
+        Path file = Files.writeString(programs.resolve("object.json"), object);
+        cluster.kubectl("create", "--validate=false", "-f", file.toString()).ok();
+    }
+
+    /** Of each writer that runs its UID, and how often it has restarted. */
+    private List<String> pods() throws IOException {
+        return new ObjectMapper()
+                .readTree(cluster.kubectl("get", "pods", "-l", "writer", "-o", "json").ok())
                 .path("items")
-                .forEach(node ->
-                        versions.put(
-                                node.path("metadata").path("name").asString(),
-                                node.path("status")
-                                        .path("nodeInfo")
-                                        .path("kubeletVersion")
-                                        .asString()));
-        return versions;
+                .valueStream()
+                .filter(pod -> pod.at("/status/phase").asString("").equals("Running"))
+                .map(pod ->
+                        pod.at("/metadata/uid")
+                                + " "
+                                + pod.at("/status/containerStatuses/0/restartCount"))
+                .toList();
+    }
+
+    /** Seconds between two lines of this worker's Pod at most, until now; with a real K3s. */
+    private int longestSilence(String worker) {
+        return Integer.parseInt(
+                cluster.lab
+                        .sh(
+                                worker,
+                                "(cat /var/tmp/written; date +%s) | awk 'NR > 1 && $1 - p > m {m ="
+                                        + " $1 - p} {p = $1} END {print (NR > 9 ? m : 999)}'")
+                        .ok()
+                        .strip());
     }
 
     private Map<String, String> lives() {
@@ -180,8 +208,7 @@ class UpgradeIT {
     @Test
     @Order(3)
     void aWebhookThatNobodyAnswersIsInTheWay() throws Exception {
-        Path file = Files.writeString(programs.resolve("webhook.json"), WEBHOOK);
-        cluster.kubectl("create", "--validate=false", "-f", file.toString()).ok();
+        create(WEBHOOK);
         var before = lives();
 
         var refused = cluster.apply(spec(newK3s, oldEtcd));
@@ -199,8 +226,12 @@ class UpgradeIT {
     void k3sGoesUpAndNobodyNotices() throws Exception {
         var before = lives();
         String said = unnoticed("k3s " + oldK3s + " → " + newK3s, spec(newK3s, oldEtcd));
-        assertThat(said).contains("Way back: davit etcd restore ");
-        assertThat(versions().values()).hasSize(5).containsOnly(newK3s);
+        assertThat(said)
+                .containsSubsequence(
+                        "way back: cancel it, then write the k3s.version",
+                        "way back: cancel it, then davit etcd restore 2",
+                        "Way back: davit etcd restore 2");
+        assertThat(cluster.nodeVersions()).hasSize(5).containsOnly(newK3s);
         assertThat(restarted(before)).containsExactly("s1", "s2", "s3", "w1", "w2");
         for (String server : SERVERS) {
             assertThat(cluster.outside.invocations(server, "k3s")).as(server).hasSize(2);
@@ -211,11 +242,20 @@ class UpgradeIT {
 
     /** What a client noticed: nothing; what apply said. */
     private String unnoticed(String what, Path spec) throws Exception {
+        var pods = pods();
+        cluster.plan(spec)
+                .out()
+                .lines()
+                .filter(line -> line.contains("once the files are there"))
+                .forEach(line -> System.out.println(what + ", foretold: " + line.strip()));
         try (var client = Bystander.ofApi(cluster)) {
             String said = cluster.apply(spec).ok();
-            JsonNode noticed = client.noticed(what);
-            assertThat(noticed.path("failures")).as(noticed.toString()).isEmpty();
-            assertThat(noticed.path("lost")).as(noticed.toString()).isEmpty();
+            client.noticedNothing(what);
+            assertThat(pods()).as("neither moved nor restarted").isEqualTo(pods);
+            if (ExampleCluster.REAL_K3S) {
+                assertThat(ExampleCluster.WORKERS)
+                        .allSatisfy(it -> assertThat(longestSilence(it)).isLessThan(6));
+            }
             return said;
         }
     }
@@ -263,7 +303,7 @@ class UpgradeIT {
 
         unnoticed("k3s " + newK3s + " → " + between + " → " + last, file);
 
-        assertThat(versions().values()).hasSize(5).containsOnly(last);
+        assertThat(cluster.nodeVersions()).hasSize(5).containsOnly(last);
         for (String server : SERVERS) {
             assertThat(cluster.outside.invocations(server, "k3s"))
                     .as("%s restarts once for each version", server)
@@ -276,17 +316,8 @@ class UpgradeIT {
     @Test
     @Order(8)
     void theWayBackBringsTheDataAndTheVersionsOfThen() throws Exception {
-        String now = versions().values().iterator().next();
-        var taken = new ArrayList<JsonNode>();
-        new ObjectMapper()
-                .readTree(cluster.davit("etcd", "snapshots", "ha", "-o", "json").ok())
-                .path("snapshots")
-                .forEach(taken::add);
-        var before =
-                taken.stream()
-                        .filter(it -> !it.path("k3sVersion").asString().equals(now))
-                        .max(Comparator.comparing(it -> it.path("name").asString()))
-                        .orElseThrow();
+        String now = cluster.nodeVersions().getFirst();
+        var before = cluster.newestSnapshot(it -> !it.path("k3sVersion").asString().equals(now));
         cluster.kubectl("create", "configmap", "written-later").ok();
 
         String name = before.path("name").asString();
@@ -298,7 +329,7 @@ class UpgradeIT {
                 before.path("k3sVersion").asString(),
                 Duration.ofNanos(System.nanoTime() - began).toSeconds());
 
-        assertThat(versions().values())
+        assertThat(cluster.nodeVersions())
                 .hasSize(5)
                 .containsOnly(before.path("k3sVersion").asString());
         assertThat(cluster.kubectl("get", "configmap", "written-later").exitCode()).isEqualTo(1);
@@ -306,5 +337,60 @@ class UpgradeIT {
         String etcd = before.path("etcdVersion").asString();
         assertThat(cluster.apply(spec(before.path("k3sVersion").asString(), etcd)).out())
                 .contains("Nothing to do");
+    }
+
+    /** The stand-in runs no Jobs. */
+    @Test
+    @Order(9)
+    void onceMoreInsideAWindowWithChecksAndDrains() throws Exception {
+        String next = allK3s.get(allK3s.indexOf(cluster.nodeVersions().getFirst()) + 1);
+        await().atMost(Duration.ofMinutes(2)).until(() -> pods().size() == 2);
+        var pods = pods();
+        var before = lives();
+        cluster.kubectl("delete", "configmap", "notices"); // a client's, back with the snapshot
+        var opens = LocalTime.now(ZoneOffset.UTC).plusSeconds(100).truncatedTo(ChronoUnit.MINUTES);
+        String settings =
+                """
+                  upgrade:
+                    canary: w2
+                    drain: {timeout: 2m, grace: 1s}
+                    window: {start: "%s", end: "%s", timeZone: UTC}
+                    checks:
+                      - {kind: Deployment, namespace: default, name: writer-w2}
+                """
+                        .formatted(opens, opens.plusHours(1));
+        if (ExampleCluster.REAL_K3S) {
+            create(SMOKE.replace("COMMAND", "false"));
+            settings += "      - {kind: CronJob, namespace: default, name: smoke}\n";
+        }
+        Path file = Files.writeString(spec(next, newEtcd), settings, StandardOpenOption.APPEND);
+
+        var waits = cluster.apply(file, "--yes");
+
+        assertThat(waits.toString()).contains("it goes on by itself");
+        assertThat(restarted(before)).isEmpty();
+        try (var client = Bystander.ofApi(cluster)) {
+            var ended =
+                    await().atMost(Duration.ofMinutes(8))
+                            .pollInterval(Duration.ofSeconds(5))
+                            .until(
+                                    () -> cluster.davit("operations", "watch"),
+                                    it -> !it.toString().contains("(upgrade.window)"));
+            if (ExampleCluster.REAL_K3S) {
+                assertThat(ended.toString()).contains("CronJob default/smoke has failed");
+                assertThat(restarted(before)).isEmpty();
+                cluster.kubectl("delete", "cronjob", "smoke").ok();
+                create(SMOKE.replace("COMMAND", "true"));
+                ended = cluster.apply(file);
+            }
+            ended.ok();
+            client.noticedNothing("with window, checks and drains");
+        }
+
+        assertThat(cluster.nodeVersions()).hasSize(5).containsOnly(next);
+        assertThat(cluster.ready("kubernetes.io/hostname")).as("none is cordoned").hasSize(5);
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () -> assertThat(pods()).hasSize(2).doesNotContainAnyElementsOf(pods));
     }
 }

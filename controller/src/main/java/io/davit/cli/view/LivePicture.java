@@ -71,6 +71,7 @@ public final class LivePicture implements AutoCloseable {
     /** Takes an event in. */
     public synchronized void take(OperationEvent event) {
         var before = progress.operation().getNextVersionsList();
+        String wayBack = progress.operation().getWayBack();
         progress.take(event);
         begun = true;
         if (pictures) {
@@ -78,6 +79,10 @@ public final class LivePicture implements AutoCloseable {
         }
         if (progress.operation().getNextVersionsCount() < before.size()) {
             line("all hosts are well; next is " + before.getFirst());
+        }
+        if (event.hasSnapshot()
+                && !List.of("", wayBack).contains(event.getSnapshot().getWayBack())) {
+            line("way back: " + event.getSnapshot().getWayBack());
         }
         var start = OperationTimes.instant(progress.operation().getStartedAt());
         List<OperationStep> steps =

@@ -209,13 +209,14 @@ public final class PlanText {
             case "PrepareRole" -> "prepare";
             case "AwaitHealthy", "AwaitProbe", "AwaitTurn", "AwaitVirtualIp", "AwaitBoot" ->
                     "await";
-            case "MayRestart", "MayLeave", "MayReboot" -> "ask";
+            case "MayRestart", "MayLeave", "MayReboot", "InWindow" -> "ask";
             case "EndBinding", "EndCluster" -> "record";
             case "RemoveRole" -> "remove";
             case "Reboot" -> "reboot";
             case "Pause" -> "pause";
             case "StoreBlob" -> "take";
-            case "MakeMaterial", "RotateAgentToken", "RotateServerCredentials" -> "make";
+            case "EnsureBlob", "MakeMaterial", "RotateAgentToken", "RotateServerCredentials" ->
+                    "make";
             default -> step.getKind().startsWith("Mark") ? "record" : step.getKind();
         };
     }

@@ -61,7 +61,11 @@ public final class ProgressPicture {
         var lines = new ArrayList<StyledLine>();
         lines.add(head(width));
         lines.add(criticalLine());
-        lines.addAll(hostLines(height - HEAD, width));
+        String wayBack = progress.operation().getWayBack();
+        if (!wayBack.isEmpty() && height > HEAD + 1) {
+            lines.add(new StyledLine().add("way back: " + wayBack));
+        }
+        lines.addAll(hostLines(height - lines.size(), width));
         lines.addAll(log(height - lines.size()));
         return lines;
     }

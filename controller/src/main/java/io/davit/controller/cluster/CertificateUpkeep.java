@@ -86,6 +86,9 @@ public final class CertificateUpkeep implements AutoCloseable {
                 operations
                         .newest(cluster)
                         .filter(it -> it.state() != OperationState.DONE)
+                        .filter(it ->
+                                it.state()
+                                        != OperationState.PAUSED) // it can be resumed all the same
                         .filter(it -> isOfAPerson(it.approval()))
                         .isPresent();
         if (!waits) {

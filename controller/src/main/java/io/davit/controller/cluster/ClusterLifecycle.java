@@ -202,12 +202,11 @@ public final class ClusterLifecycle {
         var paused = clusters.paused(wanted.name());
         if (changes && paused.isPresent()) {
             String id = paused.get().id();
+            var why = paused.get().causes().getFirst();
             throw refused(
                     Blocker.of(
-                            "operation %s is %s"
-                                    .formatted(id, paused.get().causes().getFirst().cause()),
-                            "davit operations resume %s goes on with it, davit operations cancel %s ends it"
-                                    .formatted(id, id)));
+                            "operation %s is %s".formatted(id, why.cause()),
+                            "%s; davit operations cancel %s ends it".formatted(why.remedy(), id)));
         }
     }
 

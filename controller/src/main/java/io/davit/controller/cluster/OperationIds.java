@@ -1,5 +1,6 @@
 package io.davit.controller.cluster;
 
+import io.davit.controller.execute.OperationRecord;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -19,7 +20,7 @@ import java.util.regex.Pattern;
 public final class OperationIds {
 
     private static final String TIME_PATTERN = "yyyyMMdd-HHmmss";
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(TIME_PATTERN);
+    private static final DateTimeFormatter TIME = OperationRecord.SECOND;
 
     /** In the order of their codes. */
     private static final String LETTERS = "23456789abcdefghjkmnpqrstvwxyz";

@@ -154,8 +154,10 @@ public final class PoolJoins implements AutoCloseable {
 
     private boolean due(PoolJoin join) {
         var last = Optional.ofNullable(failed.get(join.name())).map(Failed::since);
+        // an upgrade that is paused may be what is in its way: one attempt is kept for afterwards
+        int most = clusters.paused(join.cluster()).isPresent() ? MOST - 1 : MOST;
         return join.attempts() == 0
-                || join.attempts() < MOST
+                || join.attempts() < most
                         && last.filter(it -> !timer.isOver(it, pause(join))).isEmpty();
     }
 

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Operations and how far their steps came. A change of an operation's state is a change like any
@@ -43,6 +44,9 @@ public final class StoredOperations implements OperationStore {
      * started.
      */
     private final Map<String, Map<String, String>> places = new ConcurrentHashMap<>();
+
+    /** By cluster, the id: one that was paused for days is not among the newest any more. */
+    private final Map<String, String> lastSaved = new ConcurrentHashMap<>();
 
     public StoredOperations(Changes changes, StateStore store) {
         this.changes = changes;
@@ -71,6 +75,7 @@ public final class StoredOperations implements OperationStore {
                     }
                     return operation;
                 });
+        lastSaved.put(operation.cluster(), operation.id());
         if (operation.state().ended()) {
             places.remove(operation.id());
         }
@@ -154,12 +159,15 @@ public final class StoredOperations implements OperationStore {
         return records.below(STEPS, operationId).stream().map(Row::value).toList();
     }
 
-    /** The newest of a cluster, ended or not, if it is among the newest of all. */
+    /** The one that was at work on a cluster last, or is; empty where that was long ago. */
     public Optional<OperationRecord> newest(String cluster) {
-        return records.newest(OPERATIONS, RECENT).stream()
-                .map(Row::value)
+        return Stream.concat(
+                        records.newest(OPERATIONS, RECENT).stream().map(Row::value),
+                        Optional.ofNullable(lastSaved.get(cluster)).flatMap(this::find).stream())
                 .filter(operation -> operation.cluster().equals(cluster))
-                .max(Comparator.comparing(OperationRecord::startedAt));
+                .max(
+                        Comparator.comparing(OperationRecord::lastAtWork)
+                                .thenComparing(OperationRecord::startedAt));
     }
 
     @Override

@@ -38,8 +38,8 @@ record Wanted(
     /** What a maintainer may write; machines have been let in by an admin. */
     private static final Pattern HARMLESS =
             Pattern.compile(
-                    "(hosts|pools)\\[.*|(k3s|etcd)\\.version|loadBalancer\\.port|etcd\\.snapshots\\..*"
-                        + "|(spares|upgrade)\\..*|(network|endpoint)\\..*");
+                    "(hosts|pools)\\[.*|(k3s|etcd)\\.version|loadBalancer\\.port|etcd\\.snapshots\\..*|spares\\..*|upgrade\\.(?!checks\\[CronJob"
+                        + " ).*|(network|endpoint)\\..*");
 
     /** An accepted cluster as it stands. */
     static Wanted asAccepted(AcceptedCluster cluster) {
@@ -93,8 +93,8 @@ record Wanted(
 
     /**
      * The fields, new or changed, that can give whoever writes them more than a cluster: with keys
-     * of k3s, a mirror of images or settings of etcd one is root on its hosts. A field that nobody
-     * has thought of is among them.
+     * of k3s, a mirror of images, settings of etcd or somebody's CronJob one is root on its hosts.
+     * A field that nobody has thought of is among them.
      */
     List<String> fieldsForAdmins() {
         var fields = seen.isEmpty() ? SpecComparison.fields(spec.cluster()) : changes;

@@ -19,6 +19,18 @@ final class Cancellation {
     /** Whose wish a pause is; empty where it is none. */
     private volatile Optional<String> pausedBy = Optional.empty();
 
+    private volatile boolean outsideWindow;
+
+    /** A person wants this run now, whatever the maintenance window says. */
+    Cancellation outsideWindow() {
+        outsideWindow = true;
+        return this;
+    }
+
+    boolean heedsWindow() {
+        return !outsideWindow;
+    }
+
     /** For good, also where it was for a while before. */
     synchronized void ask() {
         pausedBy = Optional.empty();
@@ -44,11 +56,12 @@ final class Cancellation {
 
     /** It is not begun any more. What was taken out for a while is given back all the same. */
     boolean stops(Step step) {
-        boolean givesBack =
-                step.work() instanceof AwaitTurn
-                        || step.work() instanceof RunAction action
-                                && GIVING_BACK.contains(action.action());
-        return asked && !givesBack;
+        return asked && !givesBack(step);
+    }
+
+    static boolean givesBack(Step step) {
+        return step.work() instanceof AwaitTurn
+                || step.work() instanceof RunAction action && GIVING_BACK.contains(action.action());
     }
 
     /** Of a step that ends for it, in the words of the agents. */

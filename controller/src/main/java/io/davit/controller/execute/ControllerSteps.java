@@ -127,6 +127,10 @@ final class ControllerSteps {
                 case ControllerWork.MayReboot may ->
                         guard.forbidsReboot(clusters.load(cluster), may.host(), may.allowDowntime())
                                 .orElse(new StepOutcome.Unchanged());
+                case ControllerWork.InWindow _ ->
+                        cancellation.heedsWindow()
+                                ? ClosedWindow.look(clusters.load(cluster), timer.now())
+                                : new StepOutcome.Unchanged();
                 case ControllerWork.Pause pause -> {
                     cancellation.pause(ControllerWork.Pause.BY);
                     yield new StepOutcome.Changed(pause.what());

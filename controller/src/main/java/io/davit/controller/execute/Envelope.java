@@ -7,6 +7,7 @@ import io.davit.controller.plan.ControllerWork;
 import io.davit.controller.plan.Effect;
 import io.davit.controller.plan.Plan;
 import io.davit.controller.plan.Step;
+import io.davit.controller.spec.Role;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -37,14 +38,8 @@ public record Envelope(
 
     /** What approving this plan means; {@code bindings} include the plan's new ones. */
     public static Envelope of(Plan plan, Bindings bindings) {
-        var effects = new TreeSet<String>();
-        var ids = new TreeSet<String>();
-        for (Step step : plan.steps()) {
-            effects.add(effect(step, step.effect()));
-            effects.add(effect(step, Effect.NONE));
-            ids.addAll(destructiveIds(step));
-        }
-        return new Envelope(plan.generation(), bindings.byName(), effects, ids);
+        return new Envelope(plan.generation(), bindings.byName(), Set.of(), Set.of())
+                .with(plan.steps());
     }
 
     /** This, and what these steps do. */
@@ -94,13 +89,33 @@ public record Envelope(
     }
 
     private boolean holds(Step step) {
-        // to look who has the virtual IP changes nothing, and belongs to no host
-        boolean looks = step.work() instanceof ControllerWork.AwaitVirtualIp;
+        // to look at the clock, or who has the virtual IP, changes nothing and belongs to no host
+        boolean looks =
+                step.work() instanceof ControllerWork.AwaitVirtualIp
+                        || step.work() instanceof ControllerWork.InWindow;
         return (effects.contains(effect(step, step.effect()))
+                        || startsInstead(step)
+                        || letsIn(step)
                         || labels(step)
                         || looks
                         || saves(step))
                 && destructiveIds.containsAll(destructiveIds(step));
+    }
+
+    /** What was to restart has died before its turn: to start it is the second half of that. */
+    private boolean startsInstead(Step step) {
+        return step.effect() == Effect.START && effects.contains(effect(step, Effect.RESTART));
+    }
+
+    /**
+     * A worker that is to start has to be let in, and while no server answers nobody can tell
+     * whether it would be.
+     */
+    private boolean letsIn(Step step) {
+        return step.work() instanceof AgentWork.RunAction action
+                && action.action().equals("node-forget-password")
+                && effects.contains(
+                        effect(step.about(step.host(), Role.WORKER.text()), Effect.START));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.davit.controller.execute.ClusterStore.AcceptedCluster;
 import io.davit.controller.plan.AgentWork;
 import io.davit.controller.plan.AgentWork.AwaitHealthy;
 import io.davit.controller.plan.Blocker;
+import io.davit.controller.plan.ControllerWork;
 import io.davit.controller.plan.ControllerWork.AwaitBoot;
 import io.davit.controller.plan.ControllerWork.AwaitProbe;
 import io.davit.controller.plan.ControllerWork.AwaitTurn;
@@ -16,6 +17,7 @@ import io.davit.controller.plan.ControllerWork.MayRestart;
 import io.davit.controller.plan.ControllerWork.Pause;
 import io.davit.controller.plan.Plan;
 import io.davit.controller.plan.Step;
+import io.davit.controller.spec.ClusterSpec.HostSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -135,13 +137,18 @@ public final class Executor {
             if (!again.isEmpty()) {
                 return end(feed, OperationState.NEEDS_ATTENTION, again);
             }
-            feed.planned(feed.operation().nextRound(), plan.steps());
+            var round = feed.operation().nextRound();
+            feed.planned(round, plan.steps().stream().map(step -> named(step, round)).toList());
             new GraphRun(plan, cluster, feed, services, cancellation, sequence).run();
 
             var steps = feed.steps();
             var causes = causes(steps, StepState.FAILED, StepState.BLOCKED);
             if (!causes.isEmpty()) {
                 return end(feed, OperationState.FAILED, causes);
+            }
+            var closed = ClosedWindow.pause(feed.operation(), steps);
+            if (closed.isPresent() && !cancellation.asked()) {
+                return end(feed, OperationState.PAUSED, List.of(closed.get()));
             }
             repeats.remember(steps);
             stalled = steps.stream().anyMatch(Executor::bringsOn) ? 0 : stalled + 1;
@@ -159,6 +166,14 @@ public final class Executor {
         }
     }
 
+    /** A snapshot that is taken by the way gets its name. */
+    private Step named(Step step, OperationRecord round) {
+        return step.work() instanceof AgentWork.StoreBlob store && store.name().isEmpty()
+                ? step.doing(
+                        new AgentWork.StoreBlob(store.blob(), round.snapshotName(timer().now())))
+                : step;
+    }
+
     /** The controller died between a pause and its note. */
     private static void pauseAgain(OperationFeed feed, Cancellation cancellation) {
         feed.steps().stream()
@@ -171,15 +186,7 @@ public final class Executor {
     private OperationRecord cancelled(OperationFeed feed, Cancellation cancellation) {
         return cancellation
                 .pausedBy()
-                .map(who ->
-                        end(
-                                feed,
-                                OperationState.PAUSED,
-                                List.of(
-                                        Blocker.of(
-                                                "paused by " + who,
-                                                "davit operations resume "
-                                                        + feed.operation().id()))))
+                .map(who -> feed.ended(feed.operation().pausedBy(who, timer().now())))
                 .orElseGet(() -> end(feed, OperationState.CANCELLED, List.of()));
     }
 
@@ -198,6 +205,7 @@ public final class Executor {
                 || step.work() instanceof MayReboot
                 || step.work() instanceof AwaitBoot
                 || step.work() instanceof MayLeave
+                || step.work() instanceof ControllerWork.InWindow
                 || step.work() instanceof AgentWork.RunAction;
     }
 
@@ -232,7 +240,7 @@ public final class Executor {
             return Optional.of(
                     plan.away().isEmpty()
                             ? end(feed, OperationState.DONE, List.of())
-                            : end(feed, OperationState.INCOMPLETE, away(plan)));
+                            : end(feed, OperationState.INCOMPLETE, away(plan, cluster)));
         }
         var outside = feed.operation().envelope().outside(plan, cluster.bindings());
         if (!outside.isEmpty()) {
@@ -248,17 +256,22 @@ public final class Executor {
         return Optional.empty();
     }
 
-    private static List<Blocker> away(Plan plan) {
+    private static List<Blocker> away(Plan plan, AcceptedCluster cluster) {
         return plan.away().stream()
                 .map(host ->
                         Blocker.of(
                                         "it is away",
                                         "bring it back, then apply again; one that was evicted or"
-                                                + " never comes back leaves the file, or another"
-                                                + " machine takes its place: --replace "
-                                                + host)
+                                                + " never comes back leaves "
+                                                + wayOut(cluster, host))
                                 .at(host))
                 .toList();
+    }
+
+    private static String wayOut(AcceptedCluster cluster, String host) {
+        return cluster.spec().cluster().host(host).flatMap(HostSpec::pool).isPresent()
+                ? "its pool: davit hosts remove %1$s --unreachable %1$s".formatted(host)
+                : "the file, or another machine takes its place: --replace " + host;
     }
 
     private OperationRecord end(OperationFeed feed, OperationState state, List<Blocker> causes) {

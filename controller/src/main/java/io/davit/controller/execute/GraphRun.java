@@ -18,9 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Runs one plan once.
@@ -49,6 +51,7 @@ final class GraphRun {
     private final Cancellation cancellation;
     private final long sequence;
     private final StepEnds ends;
+    private final Map<HostId, ReentrantLock> agentsAtWork = new ConcurrentHashMap<>();
 
     GraphRun(
             Plan plan,
@@ -147,7 +150,7 @@ final class GraphRun {
                 for (int i = from + 1; i < steps.size() && joins(steps.get(i), batch); i++) {
                     batch.add(steps.get(i));
                 }
-                yield send(batch);
+                yield sendInTurn(batch);
             }
         };
     }
@@ -159,6 +162,22 @@ final class GraphRun {
                 && !RestartGuard.guards(step)
                 && HostQueues.fits(step, batch)
                 && ends.ready(step, batch);
+    }
+
+    /**
+     * An agent does one batch at a time, and a server gets those of many nodes. They wait here,
+     * where no deadline runs and no cancel drops them.
+     */
+    private int sendInTurn(List<Step> batch) throws InterruptedException {
+        var agent =
+                agentsAtWork.computeIfAbsent(
+                        batch.getFirst().hostId().orElseThrow(), _ -> new ReentrantLock(true));
+        agent.lockInterruptibly();
+        try {
+            return send(batch);
+        } finally {
+            agent.unlock();
+        }
     }
 
     private int send(List<Step> batch) throws InterruptedException {
@@ -179,7 +198,7 @@ final class GraphRun {
                                 .command(
                                         plan.cluster(),
                                         step,
-                                        named((AgentWork) step.work()),
+                                        (AgentWork) feed.step(step.id()).step().work(),
                                         feed.operation().round()));
             }
         } catch (IllegalStateException e) {
@@ -203,14 +222,6 @@ final class GraphRun {
         } finally {
             commands.forEach(command -> services.running().end(host, operation, command.stepId()));
         }
-    }
-
-    /** A snapshot that is taken by the way gets a name of this operation. */
-    private AgentWork named(AgentWork work) {
-        if (!(work instanceof AgentWork.StoreBlob store) || !store.name().isEmpty()) {
-            return work;
-        }
-        return new AgentWork.StoreBlob(store.blob(), feed.operation().snapshotName());
     }
 
     /**

@@ -71,6 +71,9 @@ final class OperationFeed {
         steps.put(step.step().id(), step);
         store.saveStep(operation.id(), step);
         tell(l -> l.step(step), listeners);
+        if (WayBack.turnsOn(step) && !WayBack.of(operation, steps()).isEmpty()) {
+            tell(l -> l.snapshot(operation, steps()), listeners);
+        }
     }
 
     /** A step says something; its state stays, and nothing is stored. */

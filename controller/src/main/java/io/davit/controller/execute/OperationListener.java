@@ -5,7 +5,7 @@ import java.util.List;
 /** Watches one operation. Must return quickly; an exception ends its watch and nothing else. */
 public interface OperationListener {
 
-    /** First, and again whenever the operation plans anew. */
+    /** First, and again whenever the operation plans anew or may have another {@link WayBack}. */
     void snapshot(OperationRecord operation, List<StepRecord> steps);
 
     /** A step moved, or says something new. */

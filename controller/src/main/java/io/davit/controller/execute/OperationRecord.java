@@ -1,9 +1,12 @@
 package io.davit.controller.execute;
 
+import io.davit.common.Digests;
 import io.davit.controller.plan.Approval;
 import io.davit.controller.plan.Blocker;
 import io.davit.controller.plan.Step;
 import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,6 +36,10 @@ public record OperationRecord(
         List<Blocker> causes,
         List<Step> outsideEnvelope,
         List<NextSpec> next) {
+
+    /** How ids begin. */
+    public static final DateTimeFormatter SECOND =
+            DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
     public OperationRecord {
         causes = List.copyOf(causes);
@@ -96,9 +103,23 @@ public record OperationRecord(
                 files);
     }
 
-    /** Of the snapshot that its present plan takes: its own, and a later one's with the round. */
-    String snapshotName() {
-        return round <= 1 ? id : id + "-" + round;
+    /**
+     * Of the snapshot that its present plan takes: at first its own. A later plan may be days
+     * later, and snapshots are told apart, kept and copied by names that begin with their time.
+     */
+    String snapshotName(Instant now) {
+        if (round <= 1) {
+            return id;
+        }
+        var earliest = startedAt.plusSeconds(round);
+        return SECOND.format(now.isAfter(earliest) ? now : earliest)
+                + "-"
+                + Digests.sha256Hex(id + "/" + round).substring(0, 4);
+    }
+
+    /** When it ended or paused; after all others while it runs. */
+    public Instant lastAtWork() {
+        return endedAt.orElse(Instant.MAX);
     }
 
     /** It plans once more. */
@@ -123,6 +144,12 @@ public record OperationRecord(
     public OperationRecord ended(
             OperationState end, List<Blocker> why, List<Step> outside, Instant now) {
         return with(end, envelope, Optional.of(now), why, outside);
+    }
+
+    /** It stands until somebody resumes it. */
+    OperationRecord pausedBy(String who, Instant now) {
+        var why = Blocker.of("paused by " + who, "davit operations resume " + id);
+        return ended(OperationState.PAUSED, List.of(why), List.of(), now);
     }
 
     /** It runs again, with this envelope. */

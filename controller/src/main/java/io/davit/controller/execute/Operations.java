@@ -55,10 +55,11 @@ public final class Operations implements AutoCloseable {
      * @throws OperationRefusedException when another one runs for this cluster; it is named
      */
     public void start(OperationRecord operation) throws OperationRefusedException {
-        start(operation, false);
+        start(operation, new Cancellation(), false);
     }
 
-    private synchronized void start(OperationRecord operation, boolean afterRestart)
+    private synchronized void start(
+            OperationRecord operation, Cancellation cancellation, boolean afterRestart)
             throws OperationRefusedException {
         var other = running(operation.cluster());
         if (other.isPresent()) {
@@ -67,7 +68,6 @@ public final class Operations implements AutoCloseable {
                             .formatted(other.get().id(), operation.cluster(), other.get().id()));
         }
         var feed = executor.feed(operation);
-        var cancellation = new Cancellation();
         var thread =
                 Thread.ofVirtual()
                         .name("operation-" + operation.id())
@@ -115,12 +115,15 @@ public final class Operations implements AutoCloseable {
         for (OperationRecord operation : store.list("", Integer.MAX_VALUE)) {
             if (operation.state() == OperationState.RUNNING
                     && running(operation.cluster()).isEmpty()) {
-                start(operation, true);
+                start(operation, new Cancellation(), true);
             }
         }
     }
 
-    /** Observes and plans again after NEEDS_ATTENTION, INCOMPLETE, FAILED, CANCELLED or PAUSED. */
+    /**
+     * Observes and plans again after NEEDS_ATTENTION, INCOMPLETE, FAILED, CANCELLED or PAUSED. One
+     * that waits for its maintenance window goes on outside of it.
+     */
     public OperationRecord resume(String id) throws OperationRefusedException {
         var operation = ended(id);
         if (operation.state() == OperationState.DONE
@@ -128,7 +131,24 @@ public final class Operations implements AutoCloseable {
             throw new OperationRefusedException(
                     "cannot resume operation " + id + ": it is " + operation.state());
         }
-        return again(operation.running(operation.envelope()));
+        return again(
+                operation.running(operation.envelope()),
+                ClosedWindow.holds(operation)
+                        ? new Cancellation().outsideWindow()
+                        : new Cancellation());
+    }
+
+    /**
+     * Has it go on if it waits for its maintenance window, and nothing else runs on its cluster.
+     */
+    public synchronized void windowOpens(String id) throws OperationRefusedException {
+        var operation = find(id);
+        if (ClosedWindow.holds(operation) && running(operation.cluster()).isEmpty()) {
+            var running = operation.running(operation.envelope());
+            store.save(running);
+            // the controller may have just started, and its hosts be on their way back
+            start(running, new Cancellation(), true);
+        }
     }
 
     /** Accepts the steps that parked it. */
@@ -138,10 +158,12 @@ public final class Operations implements AutoCloseable {
             throw new OperationRefusedException(
                     "cannot approve operation " + id + ": it is " + operation.state());
         }
-        return again(operation.running(operation.envelope().with(operation.outsideEnvelope())));
+        return again(
+                operation.running(operation.envelope().with(operation.outsideEnvelope())),
+                new Cancellation());
     }
 
-    private synchronized OperationRecord again(OperationRecord operation)
+    private synchronized OperationRecord again(OperationRecord operation, Cancellation cancellation)
             throws OperationRefusedException {
         var newer = newerThan(operation);
         if (newer.isPresent()) {
@@ -154,22 +176,21 @@ public final class Operations implements AutoCloseable {
             throw new OperationRefusedException("operation " + other.get().id() + " runs");
         }
         store.save(operation);
-        start(operation);
+        start(operation, cancellation, false);
         return operation;
     }
 
-    /** One that has changed the cluster since; while it is paused, none does. */
+    /** One that has changed the cluster since; while it is paused, or was, none does. */
     private Optional<OperationRecord> newerThan(OperationRecord operation) {
-        boolean paused =
-                store.find(operation.id())
-                        .filter(it -> it.state() == OperationState.PAUSED)
-                        .isPresent();
-        return paused
+        var stored = store.find(operation.id()).orElseThrow();
+        return stored.state() == OperationState.PAUSED
                 ? Optional.empty()
                 : store.list(operation.cluster(), Integer.MAX_VALUE).stream()
-                        .filter(it -> it.id().equals(operation.id()) || changesSomething(it))
-                        .findFirst()
-                        .filter(it -> !it.id().equals(operation.id()));
+                        .takeWhile(it -> !it.id().equals(operation.id()))
+                        .filter(it ->
+                                changesSomething(it)
+                                        && !it.lastAtWork().isBefore(stored.lastAtWork()))
+                        .findFirst();
     }
 
     /** A snapshot, which may be taken by the clock, is in nobody's way. */
@@ -204,7 +225,18 @@ public final class Operations implements AutoCloseable {
      * @param by whom, for people
      */
     public OperationRecord pause(String id, String by) throws OperationRefusedException {
-        return stop(id, it -> it.pause(by));
+        var held = holdBeyondWindow(id, by);
+        return held.isPresent() ? held.get() : stop(id, it -> it.pause(by));
+    }
+
+    private synchronized Optional<OperationRecord> holdBeyondWindow(String id, String by)
+            throws OperationRefusedException {
+        var held =
+                Optional.of(find(id))
+                        .filter(ClosedWindow::holds)
+                        .map(it -> it.pausedBy(by, executor.timer().now()));
+        held.ifPresent(store::save);
+        return held;
     }
 
     private synchronized Optional<OperationRecord> endPaused(String id)
@@ -226,7 +258,7 @@ public final class Operations implements AutoCloseable {
         var operation = find(id);
         var feed = ask(operation, how);
         for (StepRecord step : feed.steps()) {
-            if (step.state() == StepState.RUNNING) {
+            if (step.state() == StepState.RUNNING && !Cancellation.givesBack(step.step())) {
                 step.step().hostId().ifPresent((HostId host) -> agents.cancel(host, id));
             }
         }

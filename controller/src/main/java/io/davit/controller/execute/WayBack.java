@@ -15,11 +15,13 @@ public final class WayBack {
 
     private WayBack() {}
 
-    /** In one line, for people; empty where no version changes. */
+    /**
+     * In one line, for people; empty where no version changes, and of a restore, which is that way.
+     */
     public static String of(OperationRecord operation, List<StepRecord> steps) {
         var k3s = placings(steps, "k3s");
         var etcd = placings(steps, "etcd");
-        if (k3s.isEmpty() && etcd.isEmpty()) {
+        if (operation.approval().restore().isPresent() || k3s.isEmpty() && etcd.isEmpty()) {
             return "";
         }
         var saved = steps.stream().filter(it -> it.step().work() instanceof StoreBlob).findFirst();
@@ -28,14 +30,35 @@ public final class WayBack {
                         .filter(it -> it.step().role().equals(Role.CONTROL_PLANE.text()))
                         .anyMatch(it -> it.startedAt().isPresent());
         boolean lastMember = etcd.stream().allMatch(it -> it.startedAt().isPresent());
+        boolean holds =
+                operation.state() == OperationState.RUNNING
+                        || operation.state() == OperationState.PAUSED;
+        String first = holds ? "cancel it, then " : "";
+        // of what this plan changes: an earlier one may be through with etcd
+        String which =
+                etcd.isEmpty()
+                        ? "k3s.version"
+                        : k3s.isEmpty() ? "etcd.version" : "k3s.version and etcd.version";
         if (saved.isPresent() && !server && (etcd.isEmpty() || !lastMember)) {
-            return "write the version of before into the file again, and apply: nothing is lost";
+            return first
+                    + "write the %s of before into the file again, and apply: nothing is lost"
+                            .formatted(which);
         }
-        return "davit etcd restore %s --with-versions; what was written since is lost"
-                .formatted(
-                        saved.filter(it -> it.state().well()).isPresent()
-                                ? operation.snapshotName()
-                                : "SNAPSHOT (from before: davit etcd snapshots)");
+        String name =
+                saved.filter(it -> it.state().well())
+                        .map(it -> ((StoreBlob) it.step().work()).name())
+                        .filter(it -> !it.isEmpty())
+                        .orElse("SNAPSHOT (from before: davit etcd snapshots)");
+        return first
+                + "davit etcd restore %s --with-versions, for the %s of before; what was written since is lost"
+                        .formatted(name, which);
+    }
+
+    /** It may be another one now that this step has begun. */
+    static boolean turnsOn(StepRecord step) {
+        return step.state() == StepState.RUNNING
+                && step.step().work() instanceof EnsureArtifact
+                && !step.step().role().equals(Role.WORKER.text());
     }
 
     /** The steps that put another version of a program in place of one. */

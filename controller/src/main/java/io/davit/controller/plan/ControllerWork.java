@@ -240,6 +240,18 @@ public sealed interface ControllerWork extends Work {
         }
     }
 
+    /**
+     * Looks at the clock: what depends on it begins only inside the spec's maintenance window.
+     * Outside, all else goes on to its end, and then the operation pauses until the window opens.
+     */
+    @Kind("InWindow")
+    record InWindow() implements ControllerWork {
+        @Override
+        public String what() {
+            return "the maintenance window";
+        }
+    }
+
     /** Pauses the operation, as a person would. */
     @Kind("Pause")
     record Pause(UpgradeStage after) implements ControllerWork {

@@ -64,10 +64,10 @@ final class EtcdUpgradeRules {
             return;
         }
         notYet(oldest.getKey(), oldest.getValue()).ifPresent(draft::block);
-        if (newest.getKey().compareTo(wanted) < 0) {
+        if (newest.getKey().compareTo(wanted) < 0 && !isInPlace()) {
             nobodyJoins(oldest.getKey()); // later it may be in the place of one that was lost
         }
-        allServe(newest.getKey().compareTo(wanted) < 0);
+        allServe(newest.getKey());
     }
 
     /** A program is in place that its member was not restarted with: nobody knows what it runs. */
@@ -88,6 +88,14 @@ final class EtcdUpgradeRules {
                                                 "first write etcd.version: %s, and apply"
                                                         .formatted(placed))
                                         .at(member.name(), ROLE)));
+    }
+
+    /** A member would start with the wanted version: from there the only way is on. */
+    private boolean isInPlace() {
+        return context.here(Role.ETCD).stream()
+                .filter(host -> !joins(host))
+                .flatMap(host -> host.inventory(ROLE).artifact("etcd").stream())
+                .anyMatch(placed -> placed.version().equals(wanted.toString()));
     }
 
     private Blocker back(EtcdVersion newest, String member) {
@@ -152,9 +160,11 @@ final class EtcdUpgradeRules {
     }
 
     /**
-     * @param before nobody has restarted for it yet: what does not serve was like that
+     * @param newest that any member runs
      */
-    private void allServe(boolean before) {
+    private void allServe(EtcdVersion newest) {
+        // nobody has had a turn yet: what does not serve was like that
+        boolean before = newest.compareTo(wanted) < 0 && !isInPlace();
         for (BoundHost member : context.hosts(Role.ETCD)) {
             if (joins(member)) {
                 continue;
@@ -168,7 +178,8 @@ final class EtcdUpgradeRules {
                                                 + ", and etcd gets another version only where all"
                                                 + " members serve",
                                         member.here()
-                                                ? "davit why %s tells more".formatted(member.name())
+                                                ? "davit why %s tells more; apply with etcd.version: %s first, and it is started"
+                                                        .formatted(member.name(), newest)
                                                 : member.wayBack())
                                 .at(member.name(), ROLE));
             }

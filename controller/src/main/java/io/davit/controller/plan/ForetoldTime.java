@@ -15,7 +15,8 @@ import java.util.Map;
  * How long an upgrade takes once its files are on the hosts: the longest way through its steps.
  *
  * <p>Only restarts count, with what they took on hosts that did nothing else (a real K3s v1.33 to
- * v1.34, and etcd with little data), the snapshot, and the times in which hosts have to be well.
+ * v1.34, and etcd with little data), the snapshot, drains, and the times in which hosts have to be
+ * well.
  */
 final class ForetoldTime {
 
@@ -26,6 +27,9 @@ final class ForetoldTime {
                     Role.WORKER.text(), Duration.ofSeconds(10));
 
     private static final Duration SNAPSHOT = Duration.ofSeconds(5);
+
+    /** The grace period of a Pod that names none. */
+    private static final Duration DRAIN = Duration.ofSeconds(30);
 
     private ForetoldTime() {}
 
@@ -61,6 +65,9 @@ final class ForetoldTime {
     private static Duration time(Step step) {
         if (step.effect() == Effect.RESTART || step.effect() == Effect.START) {
             return RESTART.getOrDefault(step.role(), Duration.ZERO);
+        }
+        if (NodeTurn.isDrainForUpgrade(step)) {
+            return DRAIN;
         }
         return switch (step.work()) {
             case AwaitHealthy await -> await.stableFor();

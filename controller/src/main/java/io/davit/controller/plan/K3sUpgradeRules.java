@@ -64,9 +64,11 @@ final class K3sUpgradeRules {
         } else if (context.touched().stream().anyMatch(running::isOtherK3s)) {
             skew();
             awayServers();
-            leavingServers();
-            if (newest.getKey().compareTo(wanted) < 0) {
-                wellBefore();
+            leavingServers(newest.getKey());
+            // one that is away may have begun
+            if (newest.getKey().compareTo(wanted) < 0
+                    && context.hosts(Role.CONTROL_PLANE).stream().allMatch(BoundHost::here)) {
+                wellBefore(newest.getKey());
             }
         }
     }
@@ -164,55 +166,39 @@ final class K3sUpgradeRules {
     }
 
     /** They serve until workers are done, and would be older than the kubelets by then. */
-    private void leavingServers() {
+    private void leavingServers(K3sVersion newest) {
         context.leaving(Role.CONTROL_PLANE).stream()
                 .filter(BoundHost::here)
                 .forEach(host ->
                         running.k3s(host)
                                 .filter(it -> it.minor() < wanted.minor())
-                                .ifPresent(it ->
-                                        draft.block(
-                                                Blocker.of(
-                                                                "it leaves and runs %s, which no newer kubelet may talk to"
-                                                                        .formatted(it),
-                                                                "first take it out with k3s.version: %s, and apply"
-                                                                        .formatted(it))
-                                                        .at(
-                                                                host.name(),
-                                                                Role.CONTROL_PLANE.text()))));
+                                .ifPresent(it -> draft.block(leavesTooOld(host, it, newest))));
+    }
+
+    private static Blocker leavesTooOld(BoundHost host, K3sVersion its, K3sVersion newest) {
+        return Blocker.of(
+                        "it leaves and runs %s, which no newer kubelet may talk to".formatted(its),
+                        its.minor() == newest.minor()
+                                ? "first take it out with k3s.version: %s, and apply"
+                                        .formatted(newest)
+                                : "put this one back into the spec until the upgrade is through")
+                .at(host.name(), Role.CONTROL_PLANE.text());
     }
 
     /** Later it is the upgrade's own work that is not finished. */
-    private void wellBefore() {
+    private void wellBefore(K3sVersion ofServers) {
         if (context.nodes().isEmpty()) {
             draft.block(
                     Blocker.of(
                             "no control-plane host tells how the nodes do, and k3s gets another"
                                     + " version only in a cluster that is well",
-                            "mend the control plane first (davit status)"
-                                    + running.ofServers()
-                                            .map(it ->
-                                                    ": apply with k3s.version: %s first"
-                                                            .formatted(it.newest()))
-                                            .orElse("")));
+                            "mend the control plane first (davit status): apply with k3s.version: %s first"
+                                    .formatted(ofServers)));
             return;
         }
         for (BoundHost host : context.touched()) {
             if (running.isOtherK3s(host) && host.here()) {
-                whyNotWell(host)
-                        .ifPresent(why ->
-                                draft.block(
-                                        Blocker.of(
-                                                        why
-                                                                + ", and k3s gets another version"
-                                                                + " only in a cluster that is well",
-                                                        "davit why %s tells more; apply with k3s.version: %s first, and it is started as it is; or take it out: %s"
-                                                                .formatted(
-                                                                        host.name(),
-                                                                        running.k3s(host)
-                                                                                .orElseThrow(),
-                                                                        wayOut(host)))
-                                                .at(host.name())));
+                whyNotWell(host).ifPresent(why -> draft.block(notWell(host, why, ofServers)));
             }
         }
         String cordoned =
@@ -226,6 +212,14 @@ final class K3sUpgradeRules {
                     "cordoned by somebody, upgraded with the others, and cordoned afterwards: "
                             + cordoned);
         }
+    }
+
+    private static Blocker notWell(BoundHost host, String why, K3sVersion ofServers) {
+        return Blocker.of(
+                        why + ", and k3s gets another version only in a cluster that is well",
+                        "davit why %s tells more; apply with k3s.version: %s first, and it is started; or take it out: %s"
+                                .formatted(host.name(), ofServers, wayOut(host)))
+                .at(host.name());
     }
 
     private static String wayOut(BoundHost host) {

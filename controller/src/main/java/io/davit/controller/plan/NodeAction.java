@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** What a server does to a host's Node object. */
-public final class NodeAction {
+final class NodeAction {
 
     private NodeAction() {}
 
@@ -18,7 +18,7 @@ public final class NodeAction {
      * @param what "cordon"
      * @param more arguments than the node itself
      */
-    public static Step of(
+    static Step of(
             PlanContext context,
             BoundHost host,
             BoundHost server,

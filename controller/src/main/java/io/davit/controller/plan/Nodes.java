@@ -55,20 +55,14 @@ final class Nodes {
     /** Takes away what marks a node of the spec as one that leaves. */
     void uncordonReturned() {
         for (BoundHost host : context.touched()) {
-            context.node(host.name())
-                    .filter(_ -> host.isNode())
-                    .filter(node -> node.cordonedBy().equals(context.spec().name()))
-                    .ifPresent(node ->
-                            server().ifPresent(server ->
-                                    draft.add(
-                                            action(
-                                                    host,
-                                                    server,
-                                                    "uncordon",
-                                                    Map.of("by", context.spec().name()),
-                                                    new Reason(
-                                                            Why.DIFFERS, "it stays in the cluster"),
-                                                    List.of()))));
+            if (host.isNode()
+                    && context.isCordonedByUs(host)
+                    && !draft.has(host.name() + "/node/uncordon")) {
+                var by = Map.of("by", context.spec().name());
+                var reason = new Reason(Why.DIFFERS, "it stays in the cluster");
+                server().ifPresent(server ->
+                        draft.add(action(host, server, "uncordon", by, reason, List.of())));
+            }
         }
     }
 
@@ -216,8 +210,9 @@ final class Nodes {
                 continue;
             }
             if (running.isEmpty() || nobodyCanAct()) {
-                if (host.has(Role.CONTROL_PLANE) || context.isServerComing()) {
-                    continue; // its password is forgotten once there is a server
+                boolean mayBeMissed = host.has(Role.ETCD) && context.hasServer();
+                if (host.has(Role.CONTROL_PLANE) || context.isServerComing() || mayBeMissed) {
+                    continue; // its password is forgotten once a server answers
                 }
                 draft.block(
                         Blocker.of(

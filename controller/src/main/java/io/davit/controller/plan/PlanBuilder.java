@@ -144,7 +144,8 @@ public final class PlanBuilder {
         return List.copyOf(blockers);
     }
 
-    List<Step> steps() {
+    /** What is drafted so far. */
+    public List<Step> steps() {
         return List.copyOf(steps);
     }
 

@@ -6,6 +6,7 @@ import io.davit.controller.observe.NodeState;
 import io.davit.controller.observe.RoleInventory.UnitState;
 import io.davit.controller.spec.ClusterSpec;
 import io.davit.controller.spec.Role;
+import io.davit.controller.spec.UpgradeSettings;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -100,6 +101,30 @@ public record PlanContext(
         return etcd.voters().contains(host);
     }
 
+    /** How hosts take their turns. Nothing of the file's holds up a cluster that is restored. */
+    public UpgradeSettings upgrade() {
+        return SnapshotRestore.isIn(this) ? UpgradeSettings.USUAL : spec.upgrade();
+    }
+
+    /** Davit has cordoned its node, for work that has not come to its end. */
+    public boolean isCordonedByUs(BoundHost host) {
+        return node(host.name()).filter(it -> it.cordonedBy().equals(spec.name())).isPresent();
+    }
+
+    /**
+     * Who can ask the API about this host: the other servers that serve; else itself, or one that
+     * is only about to.
+     */
+    List<BoundHost> serversFor(BoundHost host) {
+        var here = here(Role.CONTROL_PLANE);
+        var serving =
+                here.stream().filter(it -> it.k3s().filter(UnitState::active).isPresent()).toList();
+        var others = serving.stream().filter(it -> !it.name().equals(host.name())).toList();
+        return others.isEmpty()
+                ? Stream.concat(serving.stream(), here.stream()).limit(1).toList()
+                : others;
+    }
+
     public boolean allowDowntime() {
         return approval.allowDowntime();
     }
@@ -135,9 +160,7 @@ public record PlanContext(
     public boolean hasNodeOfBefore(BoundHost host) {
         boolean mayHave =
                 nodes.isPresent()
-                        ? node(host.name())
-                                .filter(it -> it.cordonedBy().equals(spec.name()))
-                                .isPresent()
+                        ? isCordonedByUs(host)
                         : record.hasJoined(host.k3sRole().text(), host.name(), host.id())
                                 || record.wasAnothers(host.k3sRole(), host.name(), host.id());
         return mayHave

@@ -147,19 +147,37 @@ public final class Removals {
 
     private Optional<Blocker> whyItWaits(BoundHost host) {
         if (context.isNodeToGo(host) && anyNodes() && nodes.nobodyCanAct()) {
-            return Optional.of(
-                    Blocker.of(
-                                    "cannot remove it now: no control-plane host that stays can say"
-                                            + " which node it is",
-                                    remedyWithoutServer(host))
-                            .at(host.name()));
+            return Optional.of(withoutServer(host));
         }
         return host.isServerNow() ? clientsWouldStay(host) : Optional.empty();
     }
 
-    /** None where a server comes up in this plan: the next one goes on. */
+    private Blocker withoutServer(BoundHost host) {
+        var servers = context.hosts(Role.CONTROL_PLANE);
+        if (!servers.isEmpty() && servers.stream().noneMatch(BoundHost::here)) {
+            return servers.getFirst()
+                    .missed(
+                            Role.CONTROL_PLANE,
+                            "it is away, and without a server the node of %s cannot go"
+                                    .formatted(host.name()));
+        }
+        return Blocker.of(
+                        "cannot remove it now: no control-plane host that stays can say which node"
+                                + " it is",
+                        remedyWithoutServer(host))
+                .at(host.name());
+    }
+
+    /**
+     * None where a server, or a member of etcd that it may lack, comes up in this plan: the next
+     * one goes on.
+     */
     private String remedyWithoutServer(BoundHost host) {
-        if (context.isServerComing()) {
+        boolean memberStarts =
+                context.here(Role.ETCD).stream()
+                        .flatMap(it -> it.inventory(Role.ETCD.text()).unit("etcd").stream())
+                        .anyMatch(unit -> !unit.running());
+        if (context.isServerComing() || memberStarts) {
             return "";
         }
         return "mend the control plane first (davit status): "

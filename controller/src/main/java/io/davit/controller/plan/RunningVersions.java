@@ -75,6 +75,11 @@ public final class RunningVersions {
         return etcd(host).filter(it -> !it.equals(context.spec().etcdVersion())).isPresent();
     }
 
+    /** The same, and it is not on its way back. */
+    boolean isOlderEtcd(BoundHost host) {
+        return etcd(host).filter(it -> it.compareTo(context.spec().etcdVersion()) < 0).isPresent();
+    }
+
     /** A server of this cluster is known to run another version than the spec's. */
     public boolean anyOtherServer() {
         return context.hosts(Role.CONTROL_PLANE).stream().anyMatch(this::isOtherK3s);

@@ -116,6 +116,23 @@ public final class ServiceWork {
         return change == Change.RESTART && !serves();
     }
 
+    /** It serves, and will restart with another version of k3s or etcd: that can wait. */
+    public boolean restartsForUpgrade() {
+        return restartsForUpgrade(false);
+    }
+
+    /**
+     * @param seen somebody else has found it ready, which it may say itself only later
+     */
+    public boolean restartsForUpgrade(boolean seen) {
+        var running = new RunningVersions(work.world());
+        return change == Change.RESTART
+                && (seen || serves())
+                && (unit.equals("etcd")
+                        ? running.isOlderEtcd(work.host())
+                        : running.isOtherK3s(work.host()));
+    }
+
     /** It has said that it is ready; one that dies again and again has not. */
     private boolean serves() {
         return work.inventory().unit(unit).map(UnitState::active).orElse(false);

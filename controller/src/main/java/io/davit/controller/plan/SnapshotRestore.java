@@ -211,19 +211,22 @@ final class SnapshotRestore {
         var later = new ArrayList<Step>();
         for (Step step : then) {
             if (isPreparation(step)
-                    && !(newest.isPresent() && isProgramOfK3s(step))
+                    && !bringsOlderProgram(step)
                     && step.dependsOn().stream().allMatch(draft::has)) {
                 draft.add(step);
             } else {
                 later.add(step);
             }
         }
-        var data = makeData.get();
-        var before = new ArrayList<String>();
-        if (stopping().contains(Role.WORKER)) {
-            before.addAll(stop(Role.WORKER, data, draft));
+        var data = new ArrayList<>(makeData.get());
+        draft.steps().stream()
+                .filter(step -> step.work() instanceof AgentWork.FetchArtifact)
+                .forEach(step -> data.add(step.id()));
+        // in this order: a server that is stopped tells no more which version it ran
+        List<String> before = data;
+        for (Role role : stopping()) {
+            before = stop(role, before, draft);
         }
-        before.addAll(stop(Role.ETCD, stop(Role.CONTROL_PLANE, data, draft), draft));
         draft.add(
                 Step.of(
                                 MARK,
@@ -239,14 +242,20 @@ final class SnapshotRestore {
     }
 
     /** An older one comes once nothing can start with it on the data of today. */
-    private static boolean isProgramOfK3s(Step step) {
+    private boolean bringsOlderProgram(Step step) {
         return step.work() instanceof AgentWork.EnsureArtifact
-                && !step.role().equals(Role.ETCD.text());
+                && (step.role().equals(Role.ETCD.text())
+                        ? new RunningVersions(bound)
+                                .etcd(bound.host(step.host()))
+                                .filter(it -> it.compareTo(bound.spec().etcdVersion()) > 0)
+                                .isPresent()
+                        : newest.isPresent());
     }
 
-    /** It touches nothing that runs, and the data cannot be made without it. */
+    /** It touches nothing that runs, and nothing could start again without it. */
     private static boolean isPreparation(Step step) {
         return step.work() instanceof AgentWork.PrepareRole
+                || step.work() instanceof AgentWork.FetchArtifact
                 || step.work() instanceof AgentWork.EnsureArtifact
                 || step.work() instanceof AgentWork.EnsurePackage
                 || step.work() instanceof AgentWork.EnsureHeldPackage;

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Watches who has another version of k3s before the next one restarts for it, as long as the spec
- * says. What cuts it short (the controller dies) has it begin anew.
+ * Watches who has had its turn before the next one does, as long as the spec says. What cuts it
+ * short (the controller dies) has it begin anew.
  */
 public final class Soak {
 
@@ -16,7 +16,7 @@ public final class Soak {
     /** The id of the step to wait for; empty where the spec wants none. */
     public static Optional<String> draft(
             PlanContext context, PlanBuilder draft, BoundHost host, String role, ProbeCall probe) {
-        var time = context.spec().upgrade().soak();
+        var time = context.upgrade().soak();
         if (time.isZero()) {
             return Optional.empty();
         }

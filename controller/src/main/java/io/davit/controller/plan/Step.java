@@ -82,14 +82,23 @@ public record Step(
         return changed(dependsOn, onService, downtime, knownAfter, faultTolerance);
     }
 
+    /** With what was not known of its work when it was planned. */
+    public Step doing(Work known) {
+        return doing(known, deadline);
+    }
+
     /** Has failed after another time than work of its kind is given. */
     public Step within(Duration time) {
+        return doing(work, time);
+    }
+
+    private Step doing(Work what, Duration time) {
         return new Step(
                 id,
                 host,
                 hostId,
                 role,
-                work,
+                what,
                 reason,
                 dependsOn,
                 effect,

@@ -115,6 +115,11 @@ final class Upgrade {
             withoutSnapshot();
             return Optional.empty();
         }
+        var after = new ArrayList<>(fetched);
+        // days before the first restart it would be a poor way back
+        if (!isUnknown()) {
+            after.addAll(TurnGate.window(context, draft, "etcd.snapshot", fetched));
+        }
         draft.add(
                 Step.of(
                                 member.get().name() + STEP,
@@ -122,8 +127,8 @@ final class Upgrade {
                                 new Reason(Why.ORDER, "the way back"),
                                 Deadlines.SNAPSHOT)
                         .on(member.get(), Role.ETCD.text())
-                        .after(new ArrayList<>(fetched))
-                        .withKnownAfter(List.of("its name is that of the operation")));
+                        .after(after)
+                        .withKnownAfter(List.of("its name")));
         return Optional.of(member.get().name() + STEP);
     }
 

@@ -75,7 +75,8 @@ final class UpgradeOutline {
         pause(UpgradeStage.SERVERS);
         workers(workers);
         pause(UpgradeStage.CANARY);
-        soak();
+        drained();
+        lines.addAll(TurnGate.outline(context, steps));
         then();
         takes();
         staysUp(members, servers);
@@ -149,13 +150,28 @@ final class UpgradeOutline {
                 .ifPresent(work -> stage(work.what()));
     }
 
-    private void soak() {
-        var time = context.spec().upgrade().soak();
-        if (!time.isZero()) {
-            lines.add(
-                    "after each: %d minutes in which it has to be well"
-                            .formatted(time.toMinutes()));
+    private boolean drains() {
+        return steps.stream().anyMatch(NodeTurn::isDrainForUpgrade);
+    }
+
+    private void drained() {
+        if (drains() && context.approval().forceDrain()) {
+            lines.add("each worker is drained first, by force");
+            return;
         }
+        context.upgrade()
+                .drain()
+                .filter(_ -> drains())
+                .ifPresent(drain ->
+                        lines.add(
+                                "each worker is drained first; Pods that have not left after %d minutes %s"
+                                        .formatted(
+                                                drain.timeout().toMinutes(),
+                                                switch (drain.onBlocked()) {
+                                                    case STOP -> "stop the upgrade";
+                                                    case SKIP -> "stay, and run on";
+                                                    case FORCE -> "are deleted";
+                                                })));
     }
 
     private void then() {
@@ -184,10 +200,11 @@ final class UpgradeOutline {
                 servers.size() == 1 && context.hosts(Role.CONTROL_PLANE).size() == 1
                         || members.size() == 1 && context.hosts(Role.ETCD).size() == 1;
         lines.add(
-                alone
-                        ? "stays up: containers; the Kubernetes API is away while the only one"
-                                + " restarts"
-                        : "stays up: containers and the Kubernetes API");
+                "stays up: "
+                        + (drains() ? "what has Pods on other nodes" : "containers")
+                        + (alone
+                                ? "; the Kubernetes API is away while the only one restarts"
+                                : " and the Kubernetes API"));
     }
 
     private void wayBack(

@@ -52,7 +52,7 @@ public final class UpgradePause {
      */
     public static List<String> draft(
             PlanContext context, PlanBuilder draft, UpgradeStage stage, List<String> after) {
-        if (context.spec().upgrade().pauseAfter().filter(stage::equals).isEmpty()) {
+        if (context.upgrade().pauseAfter().filter(stage::equals).isEmpty()) {
             return List.of();
         }
         String id = "cluster/pause-after-" + stage.text();

@@ -4,9 +4,12 @@ import io.davit.controller.agentlink.Agents;
 import io.davit.controller.plan.AgentWork.EnsureArtifact;
 import io.davit.controller.plan.AgentWork.RunAction;
 import io.davit.controller.plan.Bindings;
+import io.davit.controller.plan.Blocker;
 import io.davit.controller.plan.Plan;
 import io.davit.controller.plan.Step;
+import io.davit.controller.plan.TurnGate;
 import io.davit.controller.spec.Role;
+import io.davit.controller.spec.UpgradeCheck;
 import io.davit.controller.spec.ValidSpec;
 import java.util.List;
 
@@ -18,6 +21,7 @@ import java.util.List;
  *       are dropped, webhooks that would hold up K3s' own Pods, charts that change ({@link
  *       UpgradeLook}).
  *   <li>Where nodes are to be drained: Pods that would not go ({@link DrainLook}).
+ *   <li>Where the spec has checks: whether they pass now. No Job is run for that.
  * </ol>
  *
  * Only what is certain to fail refuses the plan. What may break becomes one of its concerns, which
@@ -44,7 +48,8 @@ public final class Preflight {
         boolean brings =
                 !spec.next().isEmpty() || plan.steps().stream().anyMatch(Preflight::bringsK3s);
         var drained = drained(plan);
-        if (!brings && drained.isEmpty()) {
+        boolean checks = plan.steps().stream().anyMatch(TurnGate::isCheck);
+        if (!brings && !checks && drained.isEmpty()) {
             return plan;
         }
         var servers = Servers.of(agents, spec.cluster(), bindings);
@@ -55,7 +60,30 @@ public final class Preflight {
             new UpgradeLook(servers, running.first(), wanted, findings).look();
         }
         new DrainLook(servers, findings).look(drained);
+        if (checks) {
+            lookAtChecks(spec.cluster().upgrade().checks(), servers, findings);
+        }
         return findings.on(plan);
+    }
+
+    /** One that fails now may pass by the time of its turn, so it refuses nothing. */
+    private static void lookAtChecks(List<UpgradeCheck> checks, Servers servers, Findings findings)
+            throws InterruptedException {
+        for (UpgradeCheck check : checks) {
+            String error = servers.askAny(TurnGate.question(check)).error();
+            if (!error.isEmpty()) {
+                findings.concern(
+                        Blocker.of(
+                                "the check of %s does not pass now, and no node gets its turn until it does: %s"
+                                        .formatted(check, error),
+                                "mend it, or take it out of upgrade.checks"));
+            }
+        }
+    }
+
+    private static boolean stopsAtHeldPods(RunAction it) {
+        return it.action().equals("node-drain") && "false".equals(it.args().get("force"))
+                || it.action().equals("node-evict") && "stop".equals(it.args().get("on-blocked"));
     }
 
     private static boolean bringsK3s(Step step) {
@@ -67,10 +95,7 @@ public final class Preflight {
     /** The nodes whose Pods have to go by themselves. */
     private static List<String> drained(Plan plan) {
         return plan.steps().stream()
-                .filter(step ->
-                        step.work() instanceof RunAction it
-                                && it.action().equals("node-drain")
-                                && "false".equals(it.args().get("force")))
+                .filter(step -> step.work() instanceof RunAction it && stopsAtHeldPods(it))
                 .map(step -> ((RunAction) step.work()).args().getOrDefault("name", ""))
                 .distinct()
                 .sorted()

@@ -113,13 +113,26 @@ public final class Bucket {
         var query = Map.of("uploads", "", "prefix", folder);
         var found = new ArrayList<Unfinished>();
         for (Xml upload : Xml.read(requests.send(Call.of("GET", "", query)).body()).all("Upload")) {
-            found.add(
-                    new Unfinished(
-                            upload.text("Key"),
-                            upload.text("UploadId"),
-                            instant(upload.text("Initiated"))));
+            String key = upload.text("Key");
+            String id = upload.text("UploadId");
+            String said = upload.text("Initiated");
+            String since = said.isEmpty() ? timeOfFirstPart(key, id) : said;
+            if (!since.isEmpty()) {
+                found.add(new Unfinished(key, id, instant(since)));
+            }
         }
         return found;
+    }
+
+    /**
+     * SeaweedFS (4.18) does not say when an upload began. Empty without a part: that takes no room.
+     */
+    private String timeOfFirstPart(String key, String upload) throws IOException {
+        var parts = Xml.read(requests.send(Call.of("GET", key, Map.of("uploadId", upload))).body());
+        return parts.all("Part").stream()
+                .map(part -> part.text("LastModified"))
+                .findFirst()
+                .orElse("");
     }
 
     private static Instant instant(String text) throws IOException {

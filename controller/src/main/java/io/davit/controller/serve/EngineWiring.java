@@ -30,6 +30,7 @@ import io.davit.controller.cluster.SpareMachines;
 import io.davit.controller.cluster.StoredOperations;
 import io.davit.controller.cluster.StoredPoolMembers;
 import io.davit.controller.cluster.WantedClusters;
+import io.davit.controller.cluster.WindowWatch;
 import io.davit.controller.clusterpki.ClientCertificates;
 import io.davit.controller.clusterpki.ClusterMaterial;
 import io.davit.controller.clusterpki.ClusterSecrets;
@@ -107,6 +108,7 @@ public final class EngineWiring {
     private final SnapshotSchedule schedule;
     private final SnapshotUpkeep upkeep;
     private final SpareMachines spares;
+    private final WindowWatch windows;
 
     private EngineWiring(Foundation base) {
         this.base = base;
@@ -146,6 +148,7 @@ public final class EngineWiring {
                         base.agents(),
                         base.agents().events(),
                         new SystemTimer(base.clock()));
+        this.windows = new WindowWatch(stored.clusters(), execution.operations(), base.clock());
         this.schedule =
                 new SnapshotSchedule(
                         lifecycle, stored.clusters(), stored.snapshots(), base.clock());
@@ -177,6 +180,7 @@ public final class EngineWiring {
         schedule.start();
         upkeep.start();
         spares.start();
+        windows.start();
         upgrades.resume();
         observation.drifts().start();
         versionNews.start();
@@ -185,6 +189,7 @@ public final class EngineWiring {
     private void stop() {
         versionNews.close();
         observation.drifts().close();
+        windows.close();
         spares.close();
         upkeep.close();
         schedule.close();

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -253,9 +254,9 @@ public final class Snapshots {
 
     /**
      * Removes the oldest of a cluster until it has no more than so many, and beside these the
-     * newest of another version of k3s: the way back from an upgrade. Those that people asked for
-     * and those that were taken by themselves are counted apart: somebody had a reason, which the
-     * clock does not know. What was imported is not counted, and stays.
+     * newest of another version of k3s, and of etcd: the way back from an upgrade. Those that
+     * people asked for and those that were taken by themselves are counted apart: somebody had a
+     * reason, which the clock does not know. What was imported is not counted, and stays.
      *
      * @param kept just now, and stays whatever the clock says
      * @param askedFor tells by its name whether a person did
@@ -269,18 +270,17 @@ public final class Snapshots {
                         .filter(snapshot -> askedFor.test(snapshot.name()) == asked)
                         .toList();
         var others = all.stream().filter(snapshot -> !snapshot.name().equals(kept)).toList();
-        String version =
-                all.stream()
-                        .filter(snapshot -> snapshot.name().equals(kept))
-                        .map(snapshot -> snapshot.origin().k3sVersion())
-                        .findFirst()
-                        .orElse("");
-        var wayBack =
-                others.stream()
-                        .filter(snapshot -> !snapshot.origin().k3sVersion().equals(version))
-                        .findFirst();
+        var now = find(kept).orElseThrow();
+        var waysBack =
+                Stream.<Function<Snapshot, String>>of(
+                                it -> it.origin().k3sVersion(), it -> it.content().etcdVersion())
+                        .flatMap(version ->
+                                others.stream()
+                                        .filter(it -> !version.apply(it).equals(version.apply(now)))
+                                        .limit(1))
+                        .toList();
         for (Snapshot old : others.stream().skip(Math.max(0, most - 1)).toList()) {
-            if (wayBack.filter(old::equals).isPresent()) {
+            if (waysBack.contains(old)) {
                 continue;
             }
             LOG.info("snapshot {} of cluster {} makes room for newer ones", old.name(), cluster);

@@ -152,11 +152,7 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
                 .every()
                 .ifPresent(it -> flat.put("etcd.snapshots.every", it.toMinutes() + "m"));
         spec.snapshots().keep().ifPresent(it -> flat.put("etcd.snapshots.keep", "" + it));
-        spec.upgrade().batch().ifPresent(it -> flat.put("upgrade.batch", "" + it));
-        if (!spec.upgrade().soak().isZero()) {
-            flat.put("upgrade.soak", spec.upgrade().soak().toMinutes() + "m");
-        }
-        spec.upgrade().pauseAfter().ifPresent(it -> flat.put("upgrade.pauseAfter", it.text()));
+        flat.putAll(spec.upgrade().fields());
         spec.server().forEach((key, value) -> flat.put("k3s.server." + key, value.toString()));
         spec.agent().forEach((key, value) -> flat.put("k3s.agent." + key, value.toString()));
         flat.put("network.cni", spec.network().cni());

@@ -105,7 +105,6 @@ public final class SpecReader {
         var snapshots =
                 new SnapshotReader(problems).read(etcd.flatMap(it -> it.section("snapshots")));
         etcd.ifPresent(FieldReader::end);
-        var upgrade = new UpgradeReader(problems).read(body.section("upgrade"));
         var network = new NetworkReader(problems).read(body.section("network"));
         var endpoint = new EndpointReader(problems).read(body.section("endpoint"));
         var port = loadBalancer(body.section("loadBalancer"), problems);
@@ -113,6 +112,10 @@ public final class SpecReader {
         var pools = new PoolReader(problems).read(body);
         var spareAfter = new SparesReader(problems).read(body.section("spares"));
         var hosts = new HostReader(problems).read(body);
+        var upgrade =
+                body.section("upgrade")
+                        .map(it -> new UpgradeReader(problems).read(it, hosts))
+                        .orElse(UpgradeSettings.USUAL);
         body.end();
 
         var rules = new ClusterRules(problems, places);

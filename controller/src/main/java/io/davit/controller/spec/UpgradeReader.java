@@ -1,19 +1,32 @@
 package io.davit.controller.spec;
 
 import io.davit.common.Names;
+import io.davit.controller.spec.ClusterSpec.HostSpec;
+import io.davit.controller.spec.DrainSettings.OnBlocked;
 import io.davit.controller.spec.FieldReader.Found;
+import java.time.DayOfWeek;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/** Reads how carefully another version of k3s goes round. */
+/** Reads how carefully hosts take their turns. */
 final class UpgradeReader {
 
-    /** K3s' own advice for agents that join. */
-    static final int MOST_TOGETHER = 50;
+    private static final Pattern CLOCK = Pattern.compile("([01][0-9]|2[0-3]):[0-5][0-9]");
+    private static final Pattern SECONDS = Pattern.compile("[1-9][0-9]{0,2}s");
+    private static final Pattern OBJECT_NAME =
+            Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
+    private static final Duration USUAL_TIMEOUT = Duration.ofMinutes(5);
 
-    private static final Pattern MINUTES = Pattern.compile("([1-9][0-9]?)m");
-    private static final int LONGEST = 60;
+    /** Beyond the soak, which begins anew in each window: for a snapshot and for checks. */
+    private static final Duration SHORTEST_WINDOW = Duration.ofMinutes(15);
 
     private final ProblemList problems;
 
@@ -21,57 +34,235 @@ final class UpgradeReader {
         this.problems = problems;
     }
 
-    UpgradeSettings read(Optional<FieldReader> section) {
-        if (section.isEmpty()) {
-            return UpgradeSettings.USUAL;
-        }
-        var batch = section.get().number("batch").filter(this::isBatch);
-        var soak = section.get().text("soak").flatMap(this::soak);
-        var pauseAfter = section.get().text("pauseAfter").flatMap(this::stage);
-        section.get().end();
-        return new UpgradeSettings(
-                batch.map(found -> found.value().intValue()),
-                soak.orElse(Duration.ZERO),
-                pauseAfter);
+    /**
+     * @param hosts of the same file
+     */
+    UpgradeSettings read(FieldReader section, List<HostSpec> hosts) {
+        var soak =
+                section.text("soak")
+                        .flatMap(it -> time(it, "upgrade-soak", "time to watch a host"))
+                        .orElse(Duration.ZERO);
+        var settings =
+                new UpgradeSettings(
+                        section.number("batch")
+                                .filter(this::isBatch)
+                                .map(it -> it.value().intValue()),
+                        section.text("canary").flatMap(it -> canary(it, hosts)),
+                        soak,
+                        section.text("pauseAfter").flatMap(this::stage),
+                        section.section("drain").map(this::drain),
+                        section.section("window").flatMap(it -> window(it, soak)),
+                        checks(section));
+        section.end();
+        return settings;
     }
 
     private boolean isBatch(Found<Long> found) {
-        boolean good = found.value() >= 1 && found.value() <= MOST_TOGETHER;
+        boolean good = found.value() >= 1 && found.value() <= UpgradeSettings.MOST_TOGETHER;
         if (!good) {
             problems.add(
                     found.place(),
                     found.path(),
                     "upgrade-batch",
                     "%d workers cannot restart together".formatted(found.value()),
-                    "write a number from 1 to " + MOST_TOGETHER);
+                    "write a number from 1 to " + UpgradeSettings.MOST_TOGETHER);
         }
         return good;
     }
 
-    private Optional<UpgradeStage> stage(Found<String> found) {
-        var stage = UpgradeStage.of(found.value());
-        if (stage.isEmpty()) {
-            problems.add(
-                    found.place(),
-                    found.path(),
-                    "upgrade-pause",
-                    "\"%s\" is no stage of an upgrade".formatted(Names.printable(found.value())),
-                    "write etcd, servers or canary");
-        }
-        return stage;
+    private Optional<String> canary(Found<String> found, List<HostSpec> hosts) {
+        return hosts.stream()
+                .filter(HostSpec::isOnlyWorker)
+                .map(HostSpec::name)
+                .filter(found.value()::equals)
+                .findFirst()
+                .or(() ->
+                        isNo(
+                                found,
+                                "upgrade-canary",
+                                "host of this file that is a worker and nothing else",
+                                "name one, or leave canary out"));
     }
 
-    private Optional<Duration> soak(Found<String> found) {
-        var minutes = MINUTES.matcher(found.value());
-        if (minutes.matches() && Integer.parseInt(minutes.group(1)) <= LONGEST) {
-            return Optional.of(Duration.ofMinutes(Integer.parseInt(minutes.group(1))));
+    private Optional<UpgradeStage> stage(Found<String> found) {
+        return UpgradeStage.of(found.value())
+                .or(() ->
+                        isNo(
+                                found,
+                                "upgrade-pause",
+                                "stage of an upgrade",
+                                "write etcd, servers or canary"));
+    }
+
+    private DrainSettings drain(FieldReader section) {
+        var timeout = timeout(section);
+        var drain =
+                new DrainSettings(
+                        timeout,
+                        section.text("grace").flatMap(it -> grace(it, timeout)),
+                        section.text("onBlocked")
+                                .flatMap(it ->
+                                        oneOf(
+                                                it,
+                                                "way with Pods that stay",
+                                                List.of(OnBlocked.values()),
+                                                OnBlocked::text))
+                                .orElse(OnBlocked.STOP),
+                        section.flag("rebootsOnly").map(Found::value).orElse(false));
+        section.end();
+        return drain;
+    }
+
+    private Optional<Duration> grace(Found<String> found, Duration timeout) {
+        return matching(found, SECONDS)
+                .map(text -> Duration.parse("PT" + text))
+                .or(() -> TimeText.read(found.value(), Duration.ZERO, timeout))
+                .filter(grace -> grace.compareTo(timeout) < 0)
+                .or(() ->
+                        isNo(
+                                found,
+                                "upgrade-time",
+                                "time for Pods to end within the drain's timeout",
+                                "write less than %dm, as 30s, or a longer timeout"
+                                        .formatted(timeout.toMinutes())));
+    }
+
+    private Optional<MaintenanceWindow> window(FieldReader section, Duration soak) {
+        var week = List.of(DayOfWeek.values());
+        var days =
+                section.texts("days").stream()
+                        .flatMap(it -> oneOf(it, "day", week, MaintenanceWindow::text).stream())
+                        .toList();
+        var start = required(section, "start").flatMap(this::clock);
+        var end = required(section, "end").flatMap(this::clock);
+        var zone = required(section, "timeZone").flatMap(this::zone);
+        section.end();
+        if (start.isEmpty() || end.isEmpty() || zone.isEmpty()) {
+            return Optional.empty();
         }
+        var window =
+                new MaintenanceWindow(
+                        Set.copyOf(days.isEmpty() ? week : days),
+                        start.get(),
+                        end.get(),
+                        zone.get());
+        var least = SHORTEST_WINDOW.plus(soak);
+        if (window.length().compareTo(least) < 0) {
+            problems.add(
+                    section.place(),
+                    section.path(),
+                    "upgrade-window",
+                    "in a window of %d minutes no host may get its turn"
+                            .formatted(window.length().toMinutes()),
+                    "make it at least %d minutes long".formatted(least.toMinutes()));
+        }
+        return Optional.of(window);
+    }
+
+    private Optional<LocalTime> clock(Found<String> found) {
+        return matching(found, CLOCK)
+                .map(LocalTime::parse)
+                .or(() -> isNo(found, "upgrade-window", "time of day", "write 00:00 to 23:59"));
+    }
+
+    private Optional<ZoneId> zone(Found<String> found) {
+        return Optional.of(found.value())
+                .filter(ZoneId.getAvailableZoneIds()::contains)
+                .map(ZoneId::of)
+                .or(() ->
+                        isNo(
+                                found,
+                                "upgrade-window",
+                                "time zone",
+                                "write UTC, or a name like Europe/Berlin"));
+    }
+
+    private List<UpgradeCheck> checks(FieldReader section) {
+        var checks = new LinkedHashMap<String, UpgradeCheck>();
+        for (var item : section.items("checks")) {
+            var check = section.section(item).flatMap(this::check);
+            if (check.isPresent() && checks.put(check.get().toString(), check.get()) != null) {
+                problems.add(
+                        item.place(),
+                        item.path(),
+                        "upgrade-check",
+                        check.get() + " is checked twice",
+                        "take one of them out");
+            }
+        }
+        return List.copyOf(checks.values());
+    }
+
+    private Optional<UpgradeCheck> check(FieldReader section) {
+        var kind =
+                required(section, "kind")
+                        .flatMap(it ->
+                                oneOf(
+                                        it,
+                                        "kind that can be checked",
+                                        UpgradeCheck.KINDS,
+                                        text -> text));
+        var namespace = required(section, "namespace").flatMap(it -> name(it, Names.LABEL));
+        var name = required(section, "name").flatMap(it -> name(it, OBJECT_NAME));
+        var timeout = timeout(section);
+        section.end();
+        return kind.isEmpty() || namespace.isEmpty() || name.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new UpgradeCheck(kind.get(), namespace.get(), name.get(), timeout));
+    }
+
+    private Optional<String> name(Found<String> found, Pattern grammar) {
+        return matching(found, grammar)
+                .or(() ->
+                        isNo(
+                                found,
+                                "upgrade-check",
+                                "name in Kubernetes",
+                                "write it as kubectl get lists it"));
+    }
+
+    private Duration timeout(FieldReader section) {
+        return section.text("timeout")
+                .flatMap(it -> time(it, "upgrade-time", "time to wait"))
+                .orElse(USUAL_TIMEOUT);
+    }
+
+    private Optional<Duration> time(Found<String> found, String code, String what) {
+        return TimeText.read(found.value(), Duration.ofMinutes(1), Duration.ofHours(1))
+                .or(() -> isNo(found, code, what, "write 1m to 60m"));
+    }
+
+    private <T> Optional<T> oneOf(
+            Found<String> found, String what, List<T> choices, Function<T, String> text) {
+        return choices.stream()
+                .filter(it -> text.apply(it).equals(found.value()))
+                .findFirst()
+                .or(() ->
+                        isNo(
+                                found,
+                                "upgrade-choice",
+                                what,
+                                choices.stream()
+                                        .map(text)
+                                        .collect(Collectors.joining(", ", "one of ", ""))));
+    }
+
+    private static Optional<Found<String>> required(FieldReader section, String key) {
+        return section.required(key, section.text(key));
+    }
+
+    private static Optional<String> matching(Found<String> found, Pattern form) {
+        return Optional.of(found.value()).filter(form.asMatchPredicate());
+    }
+
+    /** Reports it; always empty. */
+    private <T> Optional<T> isNo(Found<String> found, String code, String what, String remedy) {
         problems.add(
                 found.place(),
                 found.path(),
-                "upgrade-soak",
-                "\"%s\" is no time to watch a host".formatted(Names.printable(found.value())),
-                "write 1m to %dm".formatted(LONGEST));
+                code,
+                "\"%s\" is no %s".formatted(Names.printable(found.value()), what),
+                remedy);
         return Optional.empty();
     }
 }

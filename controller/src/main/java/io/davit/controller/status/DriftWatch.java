@@ -79,9 +79,9 @@ public final class DriftWatch implements AutoCloseable {
                 .map(Seen::drift);
     }
 
-    /** The newest operation, if none acts on the cluster now. */
+    /** The newest operation, if none acts on the cluster now or is paused there. */
     private Optional<Optional<String>> quiet(String cluster) {
-        return clusters.running(cluster).isPresent()
+        return clusters.running(cluster).isPresent() || clusters.paused(cluster).isPresent()
                 ? Optional.empty()
                 : Optional.of(operations.newest(cluster).map(OperationRecord::id));
     }

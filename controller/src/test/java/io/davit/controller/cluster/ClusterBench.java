@@ -68,7 +68,7 @@ public final class ClusterBench implements AutoCloseable {
     public final AcceptedClusters clusters;
     final StoredPoolMembers members;
     final ClusterLifecycle lifecycle;
-    private final Operations operations;
+    final Operations operations;
     public final StoredOperations stored;
     public final EventLog events;
     final PoolJoins joins;

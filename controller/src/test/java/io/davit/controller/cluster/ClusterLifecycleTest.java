@@ -138,7 +138,10 @@ class ClusterLifecycleTest {
         bench.stored.save(
                 operation.ended(
                         OperationState.PAUSED,
-                        List.of(Blocker.of("paused by ann", "")),
+                        List.of(
+                                Blocker.of(
+                                        "paused by ann",
+                                        "davit operations resume " + operation.id())),
                         List.of(),
                         bench.clock.instant()));
         String paused = operation.id();

@@ -14,8 +14,6 @@ import io.davit.controller.agentlink.Command;
 import io.davit.controller.agentlink.HostAwayException;
 import io.davit.controller.agentlink.ProbeReading;
 import io.davit.controller.agentlink.StepOutcome;
-import io.davit.controller.audit.Actor;
-import io.davit.controller.audit.Change;
 import io.davit.controller.enroll.HostBinding;
 import io.davit.controller.enroll.PoolJoin;
 import io.davit.controller.enroll.PoolMember;
@@ -62,27 +60,10 @@ class PoolJoinsTest {
         var host = bench.fleet().add(random, "198.18.0." + last);
         String name = "web-" + host.id().value().substring(0, 8);
         bench.fleet().name(host.id(), name);
-        bench.changes.make(
-                new Change(Actor.controller(), "test", "host/" + host.id(), ""),
-                transaction -> {
-                    var member =
-                            new PoolMember(
-                                    host.id(),
-                                    "small",
-                                    "web",
-                                    name,
-                                    "198.18.0." + last,
-                                    "token",
-                                    false);
-                    transaction.add(PoolMember.TABLE, member.id(), member);
-                    transaction.add(
-                            HostBinding.TABLE, host.id().value(), new HostBinding("small", name));
-                    transaction.add(
-                            PoolJoin.TABLE,
-                            member.id(),
-                            new PoolJoin("small", name, 0, bench.clock.instant(), "", ""));
-                    return name;
-                });
+        Chores.enrol(
+                bench.changes,
+                new PoolMember(host.id(), "small", "web", name, "198.18.0." + last, "token", false),
+                bench.clock.instant());
         return name;
     }
 

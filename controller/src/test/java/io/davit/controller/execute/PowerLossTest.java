@@ -232,7 +232,8 @@ class PowerLossTest {
             assertThat(((HeldBlobs) bench.blobs).names())
                     .as("cut at write %d", write)
                     .isNotEmpty()
-                    .allMatch(name -> name.startsWith("op2"));
+                    .doesNotHaveDuplicates()
+                    .allMatch(name -> name.matches("op2|\\d{8}-\\d{6}-\\w{4}"));
             assertThat(bench.plan(false).converged()).as("cut at write %d", write).isTrue();
             if (!cut) {
                 break;

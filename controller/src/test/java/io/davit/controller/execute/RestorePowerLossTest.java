@@ -3,6 +3,7 @@ package io.davit.controller.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.controller.Specs;
+import io.davit.controller.observe.NodeState;
 import io.davit.controller.plan.SnapshotRestoreTest;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -40,5 +41,30 @@ class RestorePowerLossTest {
         }
         System.out.printf("executor: power cut at each of %d writes of a restore%n", cuts);
         assertThat(cuts).isGreaterThan(20);
+    }
+
+    /** The API is away meanwhile: that is no time to ask anybody for another approval. */
+    @Test
+    void theWayBackFromAnUpgradeGoesOnByItselfToo() throws InterruptedException {
+        var old = Specs.read(Specs.SMALL.replace("v1.34.1", "v1.33.2"));
+        boolean cut = true;
+        for (int write = 1; cut; write += 5) {
+            var bench = new ExecutorBench(old, write);
+            bench.blobs = new HeldBlobs();
+            bench.restart();
+            bench.apply();
+            bench.bench.record = bench.clusters.record;
+            var snapshot = SnapshotRestoreTest.taken(bench.bench);
+            bench.accept(Specs.small().withGeneration(2));
+            assertThat(bench.run(bench.accept(true)).state()).isEqualTo(OperationState.DONE);
+            bench.accept(old.withGeneration(3));
+            bench.bench.restore = Optional.of(snapshot);
+
+            cut = PowerLossTest.cut(bench, bench.accept(false), write);
+
+            assertThat(bench.bench.fleet.nodes())
+                    .map(NodeState::kubeletVersion)
+                    .containsOnly("v1.33.2+k3s1");
+        }
     }
 }

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -18,6 +19,7 @@ import java.util.stream.Collectors;
  * @param k3s index of its version in {@link #K3S}
  * @param etcd index of its version in {@link #ETCD}
  * @param setting of the API server, which restarts all of them when it changes
+ * @param upgrade its settings for upgrades and reboots, as a YAML map
  */
 record ClusterFile(
         SortedMap<String, Host> hosts,
@@ -25,7 +27,8 @@ record ClusterFile(
         int etcd,
         boolean virtualIp,
         boolean otherPort,
-        int setting) {
+        int setting,
+        String upgrade) {
 
     static final String NAME = "life";
     static final List<String> K3S =
@@ -50,10 +53,6 @@ record ClusterFile(
 
         String name() {
             return "h" + number;
-        }
-
-        String address() {
-            return "198.18.0." + number;
         }
 
         boolean has(Role role) {
@@ -100,23 +99,27 @@ record ClusterFile(
     }
 
     private ClusterFile with(SortedMap<String, Host> next) {
-        return new ClusterFile(next, k3s, etcd, virtualIp, otherPort, setting);
+        return new ClusterFile(next, k3s, etcd, virtualIp, otherPort, setting, upgrade);
     }
 
     ClusterFile withVersions(int nextK3s, int nextEtcd) {
-        return new ClusterFile(hosts, nextK3s, nextEtcd, virtualIp, otherPort, setting);
+        return new ClusterFile(hosts, nextK3s, nextEtcd, virtualIp, otherPort, setting, upgrade);
     }
 
     ClusterFile withEndpoint(boolean nextVirtualIp, boolean nextPort) {
-        return new ClusterFile(hosts, k3s, etcd, nextVirtualIp, nextPort, setting);
+        return new ClusterFile(hosts, k3s, etcd, nextVirtualIp, nextPort, setting, upgrade);
     }
 
     ClusterFile withSetting(int next) {
-        return new ClusterFile(hosts, k3s, etcd, virtualIp, otherPort, next);
+        return new ClusterFile(hosts, k3s, etcd, virtualIp, otherPort, next, upgrade);
     }
 
-    /** As YAML. */
-    String text() {
+    /**
+     * As YAML.
+     *
+     * @param addresses of hosts, by name
+     */
+    String text(UnaryOperator<String> addresses) {
         boolean balanced = !hosts(Role.LOAD_BALANCER).isEmpty();
         return """
         apiVersion: davit/v1
@@ -135,6 +138,9 @@ record ClusterFile(
             clusterCidrs: [198.19.0.0/17]
             serviceCidrs: [198.19.128.0/17]
           endpoint: %s
+          upgrade: %s
+          spares: {after: 15m}
+          pools: [{name: web, role: worker, max: 40}]
         %s  hosts:
         %s\
         """
@@ -146,20 +152,21 @@ record ClusterFile(
                         balanced && virtualIp
                                 ? "{virtualIp: 198.18.0.250}"
                                 : "{names: [api.example.test]}",
+                        upgrade,
                         balanced && otherPort ? "  loadBalancer: {port: 8443}\n" : "",
                         hosts.values().stream()
-                                .map(ClusterFile::line)
+                                .map(host -> line(host, addresses.apply(host.name())))
                                 .collect(Collectors.joining()));
     }
 
-    private static String line(Host host) {
+    private static String line(Host host, String address) {
         String roles = host.roles().stream().map(Role::text).collect(Collectors.joining(", "));
         String labels =
                 host.label() == 0 || !host.isNode()
                         ? ""
                         : ", labels: {example.test/mark: m%d}".formatted(host.label());
         return "    - {name: %s, address: %s, roles: [%s]%s}\n"
-                .formatted(host.name(), host.address(), roles, labels);
+                .formatted(host.name(), address, roles, labels);
     }
 
     /** For people: "h1 etcd+control-plane, h2 worker". */
@@ -174,13 +181,14 @@ record ClusterFile(
                                                 .map(Role::text)
                                                 .collect(Collectors.joining("+")))
                         .collect(Collectors.joining(", "));
-        return "%s; k3s %s, etcd %s%s%s, setting %d"
+        return "%s; k3s %s, etcd %s%s%s, setting %d, %s"
                 .formatted(
                         all,
                         K3S.get(k3s),
                         ETCD.get(etcd),
                         virtualIp ? ", virtual IP" : "",
                         otherPort ? ", port 8443" : "",
-                        setting);
+                        setting,
+                        upgrade);
     }
 }

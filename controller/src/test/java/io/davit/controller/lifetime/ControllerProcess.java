@@ -9,13 +9,18 @@ import io.davit.controller.agentlink.Epoch;
 import io.davit.controller.audit.Changes;
 import io.davit.controller.cluster.Acceptance;
 import io.davit.controller.cluster.AcceptedClusters;
+import io.davit.controller.cluster.Chores;
 import io.davit.controller.cluster.ClusterEnd;
 import io.davit.controller.cluster.ClusterLifecycle;
 import io.davit.controller.cluster.ClusterVersions;
 import io.davit.controller.cluster.OperationIds;
+import io.davit.controller.cluster.PoolJoins;
 import io.davit.controller.cluster.SnapshotOrigins;
+import io.davit.controller.cluster.SpareMachines;
 import io.davit.controller.cluster.StoredOperations;
+import io.davit.controller.cluster.StoredPoolMembers;
 import io.davit.controller.cluster.WantedClusters;
+import io.davit.controller.cluster.WindowWatch;
 import io.davit.controller.disk.Room;
 import io.davit.controller.execute.Executor;
 import io.davit.controller.execute.LivePlanner;
@@ -23,6 +28,7 @@ import io.davit.controller.execute.OperationRecord;
 import io.davit.controller.execute.Operations;
 import io.davit.controller.execute.PlanChecks;
 import io.davit.controller.execute.RunningSteps;
+import io.davit.controller.health.EventLog;
 import io.davit.controller.preflight.Preflight;
 import io.davit.controller.simulate.SimulatedFleet;
 import io.davit.controller.simulate.SimulatedMaterial;
@@ -49,7 +55,9 @@ import java.util.Random;
 
 /** The controller as it runs between a start and its end, put together as the real one is. */
 record ControllerProcess(
-        ClusterLifecycle lifecycle, StoredOperations stored, Operations operations) {
+        ClusterLifecycle lifecycle, StoredOperations stored, Operations operations, Chores chores) {
+
+    static final int SNAPSHOTS_KEPT = 2;
 
     /**
      * Starts one.
@@ -92,7 +100,7 @@ record ControllerProcess(
                 new SnapshotStore(
                         new Snapshots(state, changes, records, secrets),
                         new SnapshotOrigins(clusters, material, agents, stored),
-                        2,
+                        SNAPSHOTS_KEPT,
                         clock,
                         random,
                         new Room());
@@ -129,7 +137,16 @@ record ControllerProcess(
                         operations,
                         new OperationIds(clock, random, ids(stored)),
                         clock);
-        return new ControllerProcess(lifecycle, stored, operations);
+        var events = new EventLog(clock);
+        var members = new StoredPoolMembers(changes, records);
+        return new ControllerProcess(
+                lifecycle,
+                stored,
+                operations,
+                new Chores(
+                        new PoolJoins(lifecycle, clusters, members, stored, agents, events, timer),
+                        new SpareMachines(lifecycle, clusters, stored, agents, events, timer),
+                        new WindowWatch(clusters, operations, clock)));
     }
 
     private static List<String> ids(StoredOperations stored) {

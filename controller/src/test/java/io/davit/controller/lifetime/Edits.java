@@ -7,11 +7,21 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** What people do to a cluster's file. Some of it is no valid file; the controller says so. */
 final class Edits {
 
     private static final int FIRST_NUMBER = 11;
+
+    private static final List<String> SETTINGS =
+            List.of(
+                    "batch: 2",
+                    "drain: {}",
+                    "pauseAfter: servers",
+                    "window: {start: '11:00', end: '12:10', timeZone: UTC}",
+                    "checks: [{kind: Deployment, namespace: a, name: b}, {kind: CronJob, namespace:"
+                            + " a, name: c}]");
 
     /** No two hosts ever have the same name. */
     private int next = FIRST_NUMBER;
@@ -29,7 +39,10 @@ final class Edits {
                         random.nextInt(ClusterFile.ETCD.size()),
                         random.nextBoolean(),
                         random.nextInt(4) == 0,
-                        0);
+                        0,
+                        SETTINGS.stream()
+                                .filter(_ -> random.nextInt(3) == 0)
+                                .collect(Collectors.joining(", ", "{", "}")));
         int members = random.nextInt(5) < 2 ? 3 : 1;
         int servers = 1 + random.nextInt(2);
         boolean together = random.nextInt(3) == 0;

@@ -23,6 +23,12 @@ record Event(Kind kind, long seed) {
         ROTATION(2),
         SNAPSHOT(2),
         RESTORE(2),
+        PATCH_DAY(2),
+        MEMBER_LEAVES(2),
+        /** The controller sees to it by itself, as far as it can. */
+        MEMBER_BOOTS(3),
+        MEMBER_BURNS(2),
+        SPARE_IS_NEEDED(3),
         /** Now, and then somebody applies. */
         MACHINE_BURNS(5),
         EVICTION(2),
@@ -36,6 +42,7 @@ record Event(Kind kind, long seed) {
         AGENT_RESTARTS(3),
         REBOOT(4),
         SLOW_HOST(2),
+        MEMBER_BOOTS_AT_WORK(1),
         BURNS_AT_WORK(4),
         SERVICE_DIES_AT_WORK(2),
         CANCELLED(4);

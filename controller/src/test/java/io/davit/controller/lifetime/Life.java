@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /** One cluster, from its bring-up on. */
 final class Life {
@@ -68,6 +70,23 @@ final class Life {
             }
             case SNAPSHOT -> operator.snapshot().ifPresent(it -> snapshots.put(it, written));
             case RESTORE -> restore(random);
+            case PATCH_DAY -> {
+                if (finished) {
+                    operator.patchDay();
+                }
+                settle(operator.file);
+            }
+            case MEMBER_BOOTS -> {
+                world.memberBoots();
+                unattended(Duration.ofSeconds(1));
+                settle(operator.file);
+            }
+            case MEMBER_BOOTS_AT_WORK -> later(random, _ -> world.memberBoots());
+            case MEMBER_LEAVES ->
+                    toAMember(random, name -> operator.remove(Set.of(name), Set.of()));
+            case MEMBER_BURNS ->
+                    toAMember(random, name -> world.dies(world.machine(name).orElseThrow()));
+            case SPARE_IS_NEEDED -> workerBurnsBesideASpare();
             case MACHINE_BURNS ->
                     victim(random)
                             .ifPresent(host -> {
@@ -134,7 +153,39 @@ final class Life {
         check();
     }
 
-    private void later(Random random, java.util.function.Consumer<HostId> what) {
+    /** The controller looks, and again after a while. */
+    private void unattended(Duration time) {
+        world.chores();
+        world.pass(time);
+        world.chores();
+    }
+
+    private void toAMember(Random random, Consumer<String> what) {
+        var members = world.members();
+        if (!members.isEmpty()) {
+            what.accept(members.get(random.nextInt(members.size())));
+            settle(operator.file);
+        }
+    }
+
+    private void workerBurnsBesideASpare() {
+        var workers = operator.file.hosts(host -> host.roles().equals(Set.of(Role.WORKER)));
+        if (workers.isEmpty()) {
+            return;
+        }
+        String name = workers.getFirst().name();
+        var lost = world.machine(name).orElseThrow();
+        world.dies(lost);
+        world.newSpare();
+        unattended(Duration.ofMinutes(16));
+        if (world.machine(name).filter(lost::equals).isEmpty()) {
+            operator.hears("a spare machine has the place of " + name);
+            world.writesAddress(name);
+        }
+        settle(operator.file);
+    }
+
+    private void later(Random random, Consumer<HostId> what) {
         world.later(1 + random.nextInt(SOON), what);
     }
 
@@ -147,13 +198,14 @@ final class Life {
         world.forgetTraps();
         world.controllerDiesAt(Integer.MAX_VALUE, false);
         world.pass(Duration.ofMinutes(20));
+        finished = false;
         settle(operator.file, new Wishes());
         if (!finished) {
             settle(operator.file, new Wishes());
         }
         check();
         if (!finished) {
-            throw new AssertionError("it was cancelled, though nobody does that any more");
+            throw new AssertionError("its remedies make no valid file, or it is still cancelled");
         }
     }
 
@@ -188,7 +240,11 @@ final class Life {
     }
 
     private void restore(Random random) {
-        var held = snapshots.keySet().stream().sorted().toList();
+        var held =
+                snapshots.keySet().stream()
+                        .sorted()
+                        .skip(Math.max(0, snapshots.size() - ControllerProcess.SNAPSHOTS_KEPT))
+                        .toList();
         if (held.isEmpty() || !finished) {
             return;
         }

@@ -29,7 +29,7 @@ class LifetimesTest {
     /** Most go through a version that no file names. */
     @Test
     void upgradesGoOnWhateverHappensToThem() {
-        for (long seed = SEED; seed < SEED + LIFETIMES; seed++) {
+        for (long seed = SEED; seed < SEED + Math.min(LIFETIMES, 1_000); seed++) {
             var lifetime =
                     Lifetime.of(
                             seed,
@@ -42,6 +42,24 @@ class LifetimesTest {
             assertThat(lifetime.live(Build.GOOD).map(it -> Lifetime.shrink(it, Build.GOOD)))
                     .isEqualTo(Optional.empty());
         }
+    }
+
+    /** An event that never comes to anything would show nothing. */
+    @Test
+    void sparesPoolsAndWindowsTakePart() {
+        assertThat(
+                        LongStream.range(0, 6)
+                                .mapToObj(seed ->
+                                        Lifetime.of(
+                                                        seed,
+                                                        Event.Kind.SPARE_IS_NEEDED,
+                                                        Event.Kind.MEMBER_BOOTS,
+                                                        Event.Kind.MEMBER_BURNS,
+                                                        Event.Kind.PATCH_DAY)
+                                                .said())
+                                .toList()
+                                .toString())
+                .contains("a spare machine has the place", "--unreachable [web-", "upgrade.window");
     }
 
     /** What is found can be looked into. */

@@ -19,13 +19,16 @@ import io.davit.controller.simulate.SimulatedTimer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Between controller and hosts. Steps take time on machines of their own, which go on with what
@@ -40,10 +43,12 @@ final class Network implements Agents {
     private final SimulatedThreads threads;
     private final SimulatedTimer timer;
     private final Random random;
-    private final BiConsumer<HostId, Command> steps;
+    private final BiConsumer<HostId, Command> sent;
+    private final Consumer<HostId> steps;
     private final Map<HostId, AgentProcess> agents = new HashMap<>();
 
     /**
+     * @param sent hears of each step as it is sent
      * @param steps hears of each step right before it begins, in a thread of its host
      */
     Network(
@@ -51,7 +56,9 @@ final class Network implements Agents {
             SimulatedThreads threads,
             SimulatedTimer timer,
             Random random,
-            BiConsumer<HostId, Command> steps) {
+            BiConsumer<HostId, Command> sent,
+            Consumer<HostId> steps) {
+        this.sent = sent;
         this.fleet = fleet;
         this.threads = threads;
         this.timer = timer;
@@ -73,6 +80,7 @@ final class Network implements Agents {
         private final Machine machine = threads.machine();
         private final ReentrantLock oneAtATime = new ReentrantLock(true);
         private final List<BlockingQueue<Heard>> listening = new ArrayList<>();
+        private final Set<String> senders = new HashSet<>();
         private boolean slow;
     }
 
@@ -111,8 +119,14 @@ final class Network implements Agents {
         if (!fleet.isConnected(host)) {
             return new BatchEnd.ContactLost("no session");
         }
+        batch.commands().forEach(command -> sent.accept(host, command));
         var heard = new LinkedBlockingQueue<Heard>();
         var agent = agent(host);
+        // its deadline would run while it waits there; a controller that has died listens for ever
+        String sender = batch.epoch() + " " + batch.operationId();
+        if (!agent.senders.add(sender)) {
+            fleet.violation(host + " gets a second batch of " + sender);
+        }
         agent.listening.add(heard);
         agent.machine.start(() -> heard.add(new End(work(agent, host, batch, heard))));
         try {
@@ -129,6 +143,7 @@ final class Network implements Agents {
             }
         } finally {
             agent.listening.remove(heard);
+            agent.senders.remove(sender);
         }
     }
 
@@ -149,7 +164,7 @@ final class Network implements Agents {
                                 List<String> log) {
                             controller.add(new Progress(step, attempt, what));
                             takeTime(agent);
-                            steps.accept(host, command(batch, step));
+                            steps.accept(host);
                         }
 
                         @Override
@@ -163,13 +178,6 @@ final class Network implements Agents {
         } finally {
             agent.oneAtATime.unlock();
         }
-    }
-
-    private static Command command(Batch batch, String step) {
-        return batch.commands().stream()
-                .filter(it -> it.stepId().equals(step))
-                .findFirst()
-                .orElseThrow();
     }
 
     private void takeTime(AgentProcess agent) {

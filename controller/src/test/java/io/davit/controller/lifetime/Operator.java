@@ -10,10 +10,13 @@ import io.davit.controller.execute.OperationRecord;
 import io.davit.controller.execute.OperationState;
 import io.davit.controller.plan.Blocker;
 import io.davit.controller.plan.Plan;
+import io.davit.controller.spec.Role;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 
 /**
  * A person who knows nothing but what the controller says, and does that: applies the file until
@@ -52,6 +55,10 @@ final class Operator {
         return List.copyOf(said);
     }
 
+    void hears(String what) {
+        said.add(what);
+    }
+
     /**
      * Applies a file until the controller finds nothing to do.
      *
@@ -68,7 +75,7 @@ final class Operator {
         int applies = 0;
         for (int requests = 0; requests < MOST_REQUESTS; requests++) {
             var next = remedies.goal();
-            var answer = ask(wishes.apply(next), "apply " + next + wishes);
+            var answer = ask(wishes.apply(next.text(world::address)), "apply " + next + wishes);
             switch (answer) {
                 case NothingToDo _ -> {
                     file = next;
@@ -102,6 +109,10 @@ final class Operator {
                     }
                     remedies.follow(why, wishes);
                 }
+            }
+            var lost = remedies.lostMembers();
+            if (!lost.isEmpty() && remove(lost, lost)) {
+                seen.clear();
             }
             if (remedies.wantsRestore()) {
                 if (snapshots.isEmpty()) {
@@ -143,11 +154,12 @@ final class Operator {
             switch (ask(wishes.restore(snapshot, digest), "restore " + snapshot + wishes)) {
                 case AsksFirst(var plan) -> digest = plan.digest();
                 case Started _ -> {
-                    idle();
-                    if (world.cluster().orElseThrow().record().restored().times() > times) {
-                        restored = Optional.of(snapshot);
-                        world.deleteFormerNodes(file); // the plan has told to
-                    }
+                    awaitRestore(snapshot, times);
+                    return;
+                }
+                case Refused _
+                        when world.isBusy() -> { // its own: the answer was lost with the controller
+                    awaitRestore(snapshot, times);
                     return;
                 }
                 case Refused(var why) -> {
@@ -161,6 +173,57 @@ final class Operator {
             }
         }
         throw new AssertionError("not restored after " + MOST_REQUESTS + " requests");
+    }
+
+    private void awaitRestore(String snapshot, int timesBefore) {
+        idle();
+        if (world.cluster().orElseThrow().record().restored().times() > timesBefore) {
+            restored = Optional.of(snapshot);
+            world.deleteFormerNodes(file); // the plan has told to
+        }
+    }
+
+    /**
+     * Takes members out of their pool; false where something else has to be mended first.
+     *
+     * @param lost those of them that never come back
+     */
+    boolean remove(Set<String> members, Set<String> lost) {
+        var wishes = new Wishes();
+        wishes.allowDowntime = true;
+        wishes.unreachable.addAll(lost);
+        return approving(
+                "hosts remove " + members + wishes,
+                wishes.remove(members),
+                plan -> {
+                    wishes.approve(plan);
+                    return wishes.remove(members);
+                });
+    }
+
+    /** Has all hosts boot anew, if nothing is in the way. */
+    void patchDay() {
+        var hosts = world.cluster().orElseThrow().bindings().byName().keySet();
+        boolean alone =
+                file.hosts(Role.ETCD).size() < 3
+                        || file.hosts(Role.CONTROL_PLANE).size() == 1
+                        || file.hosts(Role.LOAD_BALANCER).size() == 1;
+        Function<String, Request> reboot =
+                digest -> new Request.Reboot(ClusterFile.NAME, hosts, alone, false, digest);
+        approving("hosts reboot", reboot.apply(""), plan -> reboot.apply(plan.digest()));
+    }
+
+    /** Asks, says yes to the plan, and waits for the end; false if nothing began. */
+    private boolean approving(String what, Request request, Function<Plan, Request> yes) {
+        var answer = ask(request, what);
+        if (answer instanceof AsksFirst(var plan)) {
+            answer = ask(yes.apply(plan), what);
+        }
+        boolean began = answer instanceof Started || world.isBusy();
+        if (began) {
+            idle();
+        }
+        return began;
     }
 
     /** A snapshot's name, if one could be taken. */
@@ -208,6 +271,13 @@ final class Operator {
 
     private OperationRecord idle() {
         var ended = world.idle();
+        for (int pauses = 0; ended.state() == OperationState.PAUSED; pauses++) {
+            if (pauses == MOST_REQUESTS) {
+                throw new AssertionError("it pauses for ever: " + ended.causes());
+            }
+            said.add("  " + blockers(ended.causes()));
+            ended = world.goOn(ended);
+        }
         said.add("  " + ended.state() + " " + blockers(ended.causes()));
         return ended;
     }

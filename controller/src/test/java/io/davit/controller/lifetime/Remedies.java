@@ -3,8 +3,10 @@ package io.davit.controller.lifetime;
 import io.davit.common.HostId;
 import io.davit.controller.plan.Blocker;
 import io.davit.controller.spec.ClusterSpec.HostSpec;
+import io.davit.controller.spec.Role;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -18,6 +20,7 @@ final class Remedies {
     private ClusterFile goal;
     private Optional<ClusterFile> first = Optional.empty();
     private boolean restore;
+    private final Set<String> lostMembers = new TreeSet<>();
 
     Remedies(World world, ClusterFile goal) {
         this.world = world;
@@ -34,6 +37,13 @@ final class Remedies {
         var then = first;
         first = Optional.empty();
         return then;
+    }
+
+    /** Members of the pool that are to be given up; asked once. */
+    Set<String> lostMembers() {
+        var lost = new TreeSet<>(lostMembers);
+        lostMembers.clear();
+        return lost;
     }
 
     void follow(List<Blocker> why, Wishes wishes) {
@@ -57,6 +67,8 @@ final class Remedies {
         var version = find(why, "(?:write|with) (k3s|etcd)\\.version: (v?\\d+\\.\\d+)");
         if (find(why, "--allow-downtime").isPresent()) {
             wishes.allowDowntime = true;
+        } else if (find(why, "davit hosts remove").isPresent() && isGone(host)) {
+            lostMembers.add(host);
         } else if (members.isPresent()) {
             var fewer = goal;
             for (String name : members.get().group(1).split(", ")) {
@@ -90,7 +102,7 @@ final class Remedies {
         } else if (version.isPresent()) {
             var its = version.get();
             var step = withVersion(its.group(1), its.group(2));
-            if (find(why, "^(first|take it out with)|k3s.version: \\S+ first").isPresent()) {
+            if (find(why, "^(first|take it out with)|version: \\S+ first").isPresent()) {
                 first = Optional.of(step);
             } else {
                 goal = step;
@@ -170,6 +182,8 @@ final class Remedies {
         Optional<HostId> machine = world.machine(host);
         if (machine.filter(world::isGone).isEmpty()) {
             machine.ifPresent(world::comesBack);
+        } else if (world.members().contains(host)) {
+            lostMembers.add(host);
         } else if (goal.host(host).isEmpty()) {
             wishes.unreachable.add(host);
         } else if (world.isEvicted(machine.get())) {
@@ -181,7 +195,9 @@ final class Remedies {
 
     private void replaces(String host, Wishes wishes) {
         wishes.replaced.add(host);
-        goal.host(host).filter(it -> !world.isTaken(it.address())).ifPresent(world::newMachine);
+        goal.host(host)
+                .filter(it -> !world.isTaken(world.address(host)))
+                .ifPresent(world::newMachine);
     }
 
     private ClusterFile withVersion(String what, String minor) {
@@ -206,23 +222,27 @@ final class Remedies {
         var cluster = world.cluster().orElseThrow();
         for (String name : cluster.bindings().leaving(cluster.spec().cluster())) {
             var roles = cluster.bindings().roles().getOrDefault(name, List.of());
-            whole = whole.with(host(name, new TreeSet<>(roles)));
+            whole = with(whole, name, roles);
         }
         for (HostSpec host : cluster.spec().cluster().hosts()) {
             if (goal.host(host.name()).isEmpty()) {
-                whole = whole.with(host(host.name(), new TreeSet<>(host.roles())));
+                whole = with(whole, host.name(), host.roles());
             }
         }
         return whole;
     }
 
-    private static ClusterFile.Host host(
-            String name, TreeSet<io.davit.controller.spec.Role> roles) {
-        return new ClusterFile.Host(Integer.parseInt(name.substring(1)), roles, 0);
+    /** Members of the pool stand in no file. */
+    private static ClusterFile with(ClusterFile file, String name, List<Role> roles) {
+        return name.startsWith("web-")
+                ? file
+                : file.with(
+                        new ClusterFile.Host(
+                                Integer.parseInt(name.substring(1)), Set.copyOf(roles), 0));
     }
 
     private static ClusterFile withoutEtcd(ClusterFile file, String name) {
-        var host = file.host(name).orElseThrow().with(io.davit.controller.spec.Role.ETCD, false);
+        var host = file.host(name).orElseThrow().with(Role.ETCD, false);
         return host.roles().isEmpty() ? file.without(name) : file.with(host);
     }
 
@@ -237,7 +257,7 @@ final class Remedies {
             file = file.without(host.name());
         }
         for (HostSpec host : spec.hosts()) {
-            file = file.with(host(host.name(), new TreeSet<>(host.roles())));
+            file = with(file, host.name(), host.roles());
         }
         return file;
     }

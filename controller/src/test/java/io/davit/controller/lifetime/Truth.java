@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What must be so on the machines themselves once the controller finds nothing left to do. */
 final class Truth {
@@ -39,8 +40,18 @@ final class Truth {
         same("etcd's members", machines(bindings, file.hosts(Role.ETCD)), fleet.voters());
         same(
                 "nodes",
-                file.hosts(Host::isNode).stream().map(Host::name).collect(Collectors.toSet()),
+                Stream.concat(
+                                file.hosts(Host::isNode).stream().map(Host::name),
+                                world.members().stream())
+                        .collect(Collectors.toSet()),
                 fleet.nodes().stream().map(NodeState::name).collect(Collectors.toSet()));
+        for (NodeState node : fleet.nodes()) {
+            if (node.unschedulable()
+                    || !node.ready().equals("True")
+                    || !node.kubeletVersion().equals(ClusterFile.K3S.get(file.k3s()))) {
+                throw new AssertionError("left so: " + node);
+            }
+        }
         for (HostId id : world.machinesHere()) {
             if (!bindings.containsValue(id) && !fleet.roles(id).isEmpty()) {
                 throw new AssertionError(id + " is free, and has " + fleet.roles(id));

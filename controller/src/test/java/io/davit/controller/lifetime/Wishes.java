@@ -21,19 +21,29 @@ final class Wishes {
 
     private final Set<String> removals = new TreeSet<>();
 
+    private String seen = "";
+
     void approve(Plan plan) {
+        seen = plan.concerns().isEmpty() ? "" : plan.digest();
         plan.removals().forEach(removal -> removals.add(removal.hostId().value()));
     }
 
-    Request apply(ClusterFile file) {
+    Request apply(String file) {
+        String digest = seen;
+        seen = "";
         return new Request.Apply(
-                file.text().getBytes(StandardCharsets.UTF_8),
+                file.getBytes(StandardCharsets.UTF_8),
                 new Approval(allowDowntime, false, unreachable, Optional.empty()),
                 removals,
                 rotateCredentials,
                 replaced,
-                "",
+                digest,
                 "");
+    }
+
+    Request remove(Set<String> members) {
+        return new Request.RemoveHosts(
+                ClusterFile.NAME, members, allowDowntime, false, unreachable, removals);
     }
 
     Request restore(String snapshot, String planDigest) {

@@ -9,6 +9,7 @@ import io.davit.controller.audit.Actor;
 import io.davit.controller.audit.Change;
 import io.davit.controller.audit.Changes;
 import io.davit.controller.cluster.AcceptedClusters;
+import io.davit.controller.cluster.Chores;
 import io.davit.controller.cluster.ClusterBench;
 import io.davit.controller.cluster.ClusterEnd;
 import io.davit.controller.cluster.ClusterLifecycle.Answer;
@@ -16,6 +17,7 @@ import io.davit.controller.cluster.Request;
 import io.davit.controller.enroll.HostBinding;
 import io.davit.controller.enroll.HostRecord;
 import io.davit.controller.enroll.HostState;
+import io.davit.controller.enroll.PoolMember;
 import io.davit.controller.execute.ClusterStore.AcceptedCluster;
 import io.davit.controller.execute.OperationRecord;
 import io.davit.controller.execute.Operations.OperationRefusedException;
@@ -25,11 +27,14 @@ import io.davit.controller.simulate.SimulatedMaterial;
 import io.davit.controller.simulate.SimulatedThreads;
 import io.davit.controller.simulate.SimulatedThreads.Machine;
 import io.davit.controller.simulate.SimulatedTimer;
+import io.davit.controller.spec.ClusterSpec.HostSpec;
+import io.davit.controller.spec.PoolMembers;
 import io.davit.controller.spec.SpecReader;
 import io.davit.controller.store.InMemoryStore;
 import io.davit.controller.store.Records;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -70,6 +75,14 @@ final class World {
 
     private final List<Trap> traps = new ArrayList<>();
     private final Map<HostId, Boolean> places = new HashMap<>();
+
+    /** Of hosts whose places spare machines have, once a person has written that down. */
+    private final Map<String, String> addresses = new HashMap<>();
+
+    /** Addresses of hosts that came back under a plan which may have been made without them. */
+    private final Set<String> cameBackLate = new HashSet<>();
+
+    private int unnamed;
     private boolean disturbed;
     private Machine controllerHost;
     private StateDisk state;
@@ -103,7 +116,7 @@ final class World {
                         changes, records, new SpecReader(K3sKeys.standard()), ClusterEnd.NONE);
         this.build = build;
         this.folder = folder;
-        this.network = new Network(fleet, threads, timer, random, this::begins);
+        this.network = new Network(fleet, threads, timer, random, this::sent, this::begins);
         this.controllerHost = threads.machine();
         this.state = new StateDisk(disk, controllerHost, build.oneOwner(), this::written);
         this.controller = startController();
@@ -136,14 +149,85 @@ final class World {
         });
     }
 
-    /** A machine at this host's address, enrolled and approved. */
-    HostId newMachine(ClusterFile.Host host) {
-        HostId id = fleet.add(random, host.address()).id();
-        fleet.name(id, host.name());
+    /**
+     * A machine at this host's address, enrolled and approved; nobody puts one beside one that
+     * boots.
+     */
+    void newMachine(ClusterFile.Host host) {
+        String address = address(host.name());
+        fleet.hosts().stream()
+                .filter(it ->
+                        it.peerAddress().equals(address)
+                                && !it.enrolment().retired()
+                                && !gone.contains(it.hostId()))
+                .findFirst()
+                .ifPresentOrElse(
+                        it -> comesBack(it.hostId()), () -> newMachine(host.name(), address));
+    }
+
+    /** A machine that no file names. */
+    void newSpare() {
+        newMachine("spare", "198.18.1." + ++unnamed);
+    }
+
+    /** A machine enrols with a pool's token. */
+    void memberBoots() {
+        String name = "web-" + ++unnamed;
+        String address = "198.18.1." + unnamed;
+        HostId id = newMachine(name, address);
+        Chores.enrol(
+                changes,
+                new PoolMember(id, ClusterFile.NAME, "web", name, address, "token", false),
+                timer.now());
+        enrolled(id);
+    }
+
+    /** Names of the pool's members that are to stay. */
+    List<String> members() {
+        return PoolMembers.of(cluster().orElseThrow().spec().cluster()).stream()
+                .map(HostSpec::name)
+                .sorted()
+                .toList();
+    }
+
+    /** A person writes the address into the file that this host has now. */
+    void writesAddress(String name) {
+        cluster()
+                .flatMap(it -> it.spec().cluster().host(name))
+                .ifPresent(host -> addresses.put(name, host.address()));
+    }
+
+    /** The controller looks once for what it does by itself, and does that. */
+    void chores() {
+        idle();
+        controllerHost.call(() -> {
+            controller.chores().look();
+            return true;
+        });
+        idle();
+    }
+
+    /** Somebody resumes it, or waits until the clock has: its window is open at 11:30. */
+    OperationRecord goOn(OperationRecord paused) {
+        if (paused.causes().getFirst().remedy().contains("by itself") && random.nextBoolean()) {
+            var tomorrow =
+                    timer.now().truncatedTo(ChronoUnit.DAYS).plus(Duration.parse("P1DT11H30M"));
+            pass(Duration.between(timer.now(), tomorrow));
+            chores();
+        } else {
+            controllerHost.call(() -> controller.operations().resume(paused.id()));
+        }
+        idle();
+        return controller.stored().find(paused.id()).orElseThrow();
+    }
+
+    private HostId newMachine(String name, String address) {
+        HostId id = fleet.add(random, address).id();
+        fleet.name(id, name);
         changes.make(
                 new Change(Actor.controller(), "test", "host/" + id, ""),
                 transaction -> {
-                    var record = ClusterBench.host(id, HostState.ACTIVE, host.name());
+                    var record = ClusterBench.host(id, HostState.ACTIVE, name);
                     transaction.put(HostRecord.TABLE, id.value(), record);
                     return id;
                 });
@@ -179,6 +263,7 @@ final class World {
         var place = records.find(HostBinding.TABLE, id.value());
         boolean active = host.state() == HostState.ACTIVE;
         places.put(id, active && place.isPresent());
+        place.ifPresent(it -> fleet.name(id, it.name()));
         fleet.enrolment(
                 id,
                 was ->
@@ -193,11 +278,14 @@ final class World {
                                         || host.state() == HostState.BANNED));
     }
 
-    /** A step begins on a host. */
-    private void begins(HostId host, Command command) {
+    private void sent(HostId host, Command command) {
         if (!places.getOrDefault(host, false)) {
             fleet.violation("%s gets %s, and has no place".formatted(host, command.stepId()));
         }
+    }
+
+    /** A step begins on a host. */
+    private void begins(HostId host) {
         for (Trap trap : List.copyOf(traps)) {
             if (--trap.steps <= 0) {
                 traps.remove(trap);
@@ -299,7 +387,7 @@ final class World {
     void deleteFormerNodes(ClusterFile file) {
         fleet.nodes().stream()
                 .map(node -> node.name())
-                .filter(node -> file.host(node).isEmpty())
+                .filter(node -> file.host(node).isEmpty() && !members().contains(node))
                 .forEach(fleet::deleteNode);
     }
 
@@ -320,8 +408,9 @@ final class World {
                                 .findFirst());
     }
 
-    private static String address(String name) {
-        return "198.18.0." + name.substring(1);
+    /** As the file has it. */
+    String address(String name) {
+        return addresses.getOrDefault(name, "198.18.0." + name.substring(1));
     }
 
     boolean isEvicted(HostId id) {
@@ -362,6 +451,11 @@ final class World {
 
     void comesBack(HostId id) {
         if (!gone.contains(id) && !fleet.isConnected(id)) {
+            if (isBusy()) {
+                fleet.hosts().stream()
+                        .filter(it -> it.hostId().equals(id))
+                        .forEach(it -> cameBackLate.add(it.peerAddress()));
+            }
             fleet.powerOn(id);
             fleet.obeys(id, epoch);
         }
@@ -386,11 +480,16 @@ final class World {
 
     /**
      * What has happened that must never happen. Where something befell a host in the middle of a
-     * plan, a load balancer may have missed a drain, and its own check finds the server down.
+     * plan, a load balancer may have missed a drain or that a server leaves, and its own check
+     * finds the server down.
      */
     Optional<String> violation() {
         return fleet.violations().stream()
                 .filter(it -> !disturbed || !it.contains("has drained"))
+                .filter(it ->
+                        cameBackLate.stream()
+                                .noneMatch(
+                                        late -> it.contains("while " + late + " brings clients")))
                 .findFirst();
     }
 

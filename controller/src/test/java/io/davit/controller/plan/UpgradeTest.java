@@ -329,6 +329,72 @@ class UpgradeTest {
         }
     }
 
+    private static final String CAREFUL =
+"""
+  upgrade:
+    batch: 2
+    canary: w3
+    drain: {}
+    window: {start: "01:00", end: "05:00", timeZone: UTC}
+    checks: [{kind: Deployment, namespace: shop, name: web}]
+""";
+
+    @Test
+    void eachTurnIsCheckedOnceWhenTheOneBeforeTakesPodsAgain() {
+        var bench = built(OLD, "3.6.14");
+        write(bench, file(NEW, "3.6.14") + CAREFUL);
+
+        var plan = bench.plan();
+
+        assertThat(ids(plan))
+                .filteredOn(id -> id.contains("/check-"))
+                .map(id -> id.substring(id.indexOf('.') + 1))
+                .containsExactly("s1", "s2", "s3", "w3", "w1");
+        assertThat(before(plan, "cluster/check-1.w1")).contains("w3/node/uncordon");
+        assertThat(before(plan, "w2/node/cordon")).contains("cluster/check-1.w1");
+        assertThat(ids(plan))
+                .containsSubsequence(
+                        "w3/node/cordon",
+                        "w3/node/evict",
+                        "w3/worker/artifact.k3s",
+                        "w3/worker/service.k3s-agent")
+                .doesNotContain("s1/node/cordon");
+        assertThat(plan.outline())
+                .contains(
+                        "  4. restart of workers: w3 alone; if it is well, w1, w2",
+                        "each worker is drained first; Pods that have not left after 5 minutes stop"
+                                + " the upgrade",
+                        "checked before each turn of nodes: Deployment shop/web",
+                        "hosts begin only daily 01:00 to 05:00 UTC: it waits until Tue 2026-11-24"
+                                + " 01:00 UTC",
+                        "stays up: what has Pods on other nodes and the Kubernetes API");
+    }
+
+    /** Else it would stand empty for ever where a check needs its Pods. */
+    @Test
+    void aTurnThatWasCutOffIsFinishedBeforeAnyCheck() {
+        for (String last :
+                List.of(
+                        "w3/node/evict",
+                        "w3/worker/await-node",
+                        "s2/node/evict",
+                        "s2/control-plane/await")) {
+            String file = file(OLD, "3.6.14").replace("[control-plane]", "[control-plane, worker]");
+            var bench = new Bench(Specs.read(file), 1);
+            assertThat(bench.run(bench.plan(), ALL)).isEmpty();
+            write(bench, file.replace(OLD, NEW) + CAREFUL);
+            assertThat(bench.run(bench.plan(), ids(bench.plan()).indexOf(last) + 1)).isEmpty();
+
+            var plan = bench.plan();
+
+            assertThat(ids(plan).stream().takeWhile(id -> !id.startsWith("cluster/check")))
+                    .as(last)
+                    .contains(last.substring(0, 2) + "/node/uncordon");
+            assertThat(bench.run(plan, ALL)).isEmpty();
+            allRun(bench, NEW);
+        }
+    }
+
     /** All that a step waits for, near and far. */
     private static Set<String> before(Plan plan, String id) {
         var all = new HashSet<String>();

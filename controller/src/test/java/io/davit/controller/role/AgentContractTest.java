@@ -223,7 +223,18 @@ class AgentContractTest {
     private void anotherVersionComes() {
         var bench = new Bench(Specs.read(Specs.HA.replace("v1.34.1", "v1.33.2")), 1);
         settles(bench);
-        String settings = "  upgrade: {soak: 5m, pauseAfter: servers}\n  network:";
+        String settings =
+"""
+  upgrade:
+    soak: 5m
+    pauseAfter: servers
+    drain: {timeout: 60m, grace: 59m}
+    window: {start: "01:00", end: "05:00", timeZone: UTC}
+    checks:
+      - {kind: Deployment, namespace: shop, name: web}
+      - {kind: CronJob, namespace: shop, name: smoke}
+  network:\
+""";
         bench.accept(Specs.read(Specs.HA.replace("  network:", settings)).withGeneration(2));
         settles(bench);
     }

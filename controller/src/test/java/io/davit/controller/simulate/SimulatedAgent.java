@@ -93,6 +93,10 @@ final class SimulatedAgent {
             }
             case AgentWork.RunAction work when work.action().startsWith("node-") ->
                     world.node(host, work);
+            case AgentWork.RunAction work when work.action().equals("run-job") ->
+                    world.serverAnswers(host)
+                            ? world.api.runJob(work)
+                            : new StepOutcome.Failed("connection refused", List.of());
             case AgentWork.RunAction work when work.action().startsWith("member-") ->
                     world.etcd().act(host, work);
             case AgentWork.RunAction work when work.action().equals("admit-next-token") ->
@@ -284,7 +288,10 @@ final class SimulatedAgent {
     private StepOutcome service(
             String roleName, SimulatedHost.Role role, EnsureService work, Instant now) {
         if (work.desired() == AgentWork.Desired.STOPPED) {
-            return stop(role, work);
+            var stopped = stop(role, work);
+            Optional.ofNullable(role.units.get(work.unit()))
+                    .ifPresent(it -> it.startedWith = new TreeMap<>());
+            return stopped;
         }
         role.installed = true;
         var unit = role.units.computeIfAbsent(work.unit(), _ -> new SimulatedHost.Unit());

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** What people have in a cluster, as far as its API tells it before a change; at first nothing. */
 public final class SimulatedApi {
@@ -31,6 +32,9 @@ public final class SimulatedApi {
 
     /** By the node that they run on. */
     public final Map<String, List<HeldPod>> held = new TreeMap<>();
+
+    /** Names of workloads that lack Pods, and of CronJobs whose Jobs fail. */
+    public final Set<String> unwell = new TreeSet<>();
 
     /** Why nothing of it is told; empty: it is. */
     public String error = "";
@@ -56,11 +60,22 @@ public final class SimulatedApi {
 
     /** A drain ends at once where nobody would start a Pod anew. */
     Optional<StepOutcome> holds(RunAction work) {
-        return work.action().equals("node-drain")
-                        && "false".equals(work.args().get("force"))
+        return ("false".equals(work.args().get("force"))
+                                || "stop".equals(work.args().get("on-blocked")))
                         && on(work.args().getOrDefault("name", "")).stream()
                                 .anyMatch(pod -> pod.budget().isEmpty())
                 ? Optional.of(new StepOutcome.Blocked("cannot drain it", "delete them yourself"))
                 : Optional.empty();
+    }
+
+    boolean isWell(ProbeCall call) {
+        return "CronJob".equals(call.args().get("kind"))
+                || !unwell.contains(call.args().getOrDefault("name", ""));
+    }
+
+    StepOutcome runJob(RunAction work) {
+        return unwell.contains(work.args().getOrDefault("name", ""))
+                ? new StepOutcome.Blocked("its Job has failed", "see its log")
+                : new StepOutcome.Changed("its Job has succeeded");
     }
 }

@@ -230,6 +230,10 @@ public final class SimulatedFleet implements Agents {
     /** It boots: systemd starts what is enabled, with what lies there, and so its agent. */
     public synchronized void powerOn(HostId id) {
         var host = host(id);
+        if (host.bootsAt.isPresent()) {
+            boot(id);
+            return;
+        }
         host.connected = true;
         var agent = new SimulatedAgent(host, world, certificates, gate, blobs);
         Map.copyOf(host.roles).keySet().forEach(agent::boot);
@@ -570,8 +574,13 @@ public final class SimulatedFleet implements Agents {
     /** Takes effect at once. Public for tests that run a plan without an executor. */
     public synchronized StepOutcome apply(HostId id, String operationId, Command command) {
         boolean quorum = world.etcd().hasQuorum();
+        // one or two members have no quorum without one of them
+        boolean accepted =
+                command.work() instanceof AgentWork.Reboot reboot
+                        && reboot.allowDowntime()
+                        && voters().size() < 3;
         var outcome = agent(host(id)).apply(operationId, command, timer.now());
-        if (quorum && !world.etcd().hasQuorum() && !endsAll(command.work())) {
+        if (quorum && !world.etcd().hasQuorum() && !endsAll(command.work()) && !accepted) {
             world.violation("etcd has lost its quorum by " + command.stepId());
         }
         if (changesTrust(command.work())) {

@@ -69,6 +69,9 @@ final class SimulatedNodes {
 
     void register() {
         for (SimulatedHost host : hosts) {
+            if (starts(host) == 0) {
+                deletedAt.remove(host.id.value()); // its role has gone, and the count with it
+            }
             var name = Optional.ofNullable(names.get(host.id.value()));
             if (name.isPresent()
                     && runs(host)
@@ -130,7 +133,7 @@ final class SimulatedNodes {
     String kubeletVersion(String name) {
         return hosts.stream()
                 .filter(host -> name.equals(names.get(host.id.value())))
-                .sorted(Comparator.comparing(host -> !runs(host)))
+                .sorted(Comparator.comparing(host -> !runs(host) || host.enrolment.retired()))
                 .flatMap(host ->
                         Stream.concat(
                                 host.unit("control-plane", "k3s").stream(),
@@ -234,7 +237,7 @@ final class SimulatedNodes {
                                 "",
                                 ""));
             }
-            case "node-drain" -> {
+            case "node-drain", "node-evict" -> {
                 emptied.add(name);
                 if (!node.get().unschedulable()) {
                     violations.add("node " + name + " is drained and not cordoned");

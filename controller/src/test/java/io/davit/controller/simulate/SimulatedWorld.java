@@ -398,6 +398,7 @@ final class SimulatedWorld {
                             "control-plane packaged-charts",
                             "control-plane held-pods" ->
                             serverAnswers(host) && !api.refuses(call);
+                    case "control-plane workload" -> serverAnswers(host) && api.isWell(call);
                     case "worker kubelet" -> host.runs("worker", "k3s-agent");
                     case "worker endpoint" -> anyServer();
                     case "load-balancer haproxy-serving" -> host.runs("load-balancer", "haproxy");

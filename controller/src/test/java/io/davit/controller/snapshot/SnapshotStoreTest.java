@@ -47,6 +47,8 @@ class SnapshotStoreTest {
             new SealedSecrets(new Sealer("0a0a0a0a", Secret.of(new byte[32]), new SecureRandom()));
 
     private final Room room = new Room();
+    private String k3s = "v1.34.1+k3s1";
+    private String etcd = "3.5.16";
 
     private Snapshots snapshots() {
         return new Snapshots(state, changes, records, secrets);
@@ -57,13 +59,7 @@ class SnapshotStoreTest {
                 snapshots(),
                 (cluster, host) ->
                         new Snapshot.Origin(
-                                "e1",
-                                host.value(),
-                                3,
-                                "v1.34.1+k3s1",
-                                "kind: Cluster",
-                                1,
-                                Map.of()),
+                                "e1", host.value(), 3, k3s, "kind: Cluster", 1, Map.of()),
                 2,
                 clock,
                 new SecureRandom(),
@@ -79,7 +75,7 @@ class SnapshotStoreTest {
         return file;
     }
 
-    private static BlobUploads.Head head(String name, byte[] file) {
+    private BlobUploads.Head head(String name, byte[] file) {
         return new BlobUploads.Head(
                 name,
                 "e1/etcd/snapshot",
@@ -87,7 +83,7 @@ class SnapshotStoreTest {
                 name,
                 file.length,
                 Digests.sha256Hex(file),
-                new BlobUploads.SnapshotFacts("1a", "3.5.16", 7, 3, 4_000_000_000L));
+                new BlobUploads.SnapshotFacts("1a", etcd, 7, 3, 4_000_000_000L));
     }
 
     private void take(String name, byte[] file) throws IOException, BlobRefusedException {
@@ -179,7 +175,7 @@ class SnapshotStoreTest {
         assertThat(files()).isEmpty();
     }
 
-    private static BlobUploads.Head ofSize(String name, long size) {
+    private BlobUploads.Head ofSize(String name, long size) {
         var head = head(name, file(1));
         return new BlobUploads.Head(
                 name, head.stepId(), 1, name, size, head.sha256(), head.facts());
@@ -315,5 +311,18 @@ class SnapshotStoreTest {
                     Snapshots.end(transaction, cluster, archived, destroy);
                     return cluster;
                 });
+    }
+
+    @Test
+    void theNewestFromBeforeEachUpgradeStaysBesideTheOthers() throws Exception {
+        take(OLD, file(1));
+        etcd = "3.6.14";
+        take(NEW, file(1));
+        k3s = "v1.35.0+k3s1";
+        for (int hour = 14; hour < 18; hour++) {
+            take("20261123-%d0000-cccc".formatted(hour), file(1));
+        }
+
+        assertThat(snapshots().of("small")).map(Snapshot::name).hasSize(4).endsWith(NEW, OLD);
     }
 }

@@ -51,7 +51,14 @@ class SpecSchemaTest {
                 election-timeout: 5000
                 quota-backend-bytes: 8589934592
                 snapshots: {every: 6h, keep: 10}
-              upgrade: {batch: 5, soak: 10m, pauseAfter: servers}
+              upgrade:
+                batch: 5
+                canary: w1
+                soak: 10m
+                pauseAfter: servers
+                drain: {timeout: 10m, grace: 30s, onBlocked: skip, rebootsOnly: false}
+                window: {days: [sat], start: "22:00", end: "04:00", timeZone: Europe/Berlin}
+                checks: [{kind: Deployment, namespace: shop, name: web, timeout: 2m}]
               network:
                 cni: flannel
                 flannelBackend: vxlan
@@ -89,6 +96,7 @@ class SpecSchemaTest {
                   taints: [dedicated=etcd:NoSchedule]
                 - {name: s1, address: 198.18.0.14, roles: [control-plane]}
                 - {name: w1, address: 198.18.0.17, roles: [worker]}
+                - {name: w2, address: 198.18.0.18, roles: [worker]}
             """;
 
     /** A value of each field that is not the one in WHOLE. */
@@ -104,6 +112,19 @@ class SpecSchemaTest {
                     Map.entry("etcd.snapshots.every", "1d"),
                     Map.entry("etcd.snapshots.keep", 5),
                     Map.entry("upgrade.batch", 6),
+                    Map.entry("upgrade.canary", "w2"),
+                    Map.entry("drain.timeout", "11m"),
+                    Map.entry("drain.grace", "1m"),
+                    Map.entry("drain.onBlocked", "force"),
+                    Map.entry("drain.rebootsOnly", true),
+                    Map.entry("window.days", List.of("sun")),
+                    Map.entry("window.start", "23:00"),
+                    Map.entry("window.end", "05:00"),
+                    Map.entry("window.timeZone", "UTC"),
+                    Map.entry("checks[0].kind", "CronJob"),
+                    Map.entry("checks[0].namespace", "bank"),
+                    Map.entry("checks[0].name", "db"),
+                    Map.entry("checks[0].timeout", "3m"),
                     Map.entry("upgrade.soak", "11m"),
                     Map.entry("upgrade.pauseAfter", "canary"),
                     Map.entry("network.cni", "none"),

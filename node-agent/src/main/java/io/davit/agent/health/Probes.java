@@ -135,6 +135,7 @@ public final class Probes {
             case Probe.OwnNode own -> k3s.ownNode(own.configFile(), deadline);
             case Probe.Nodes _ -> k3s.nodes(deadline);
             case Probe.NodeStates _ -> k3s.nodeStates(deadline);
+            case Probe.Workload _ -> NamedWorkload.read(system.kubeApi(), arguments, deadline);
             case Probe.Workloads _ -> workloads.read(deadline);
             case Probe.RequestedApis _ -> RequestedApis.read(system.kubeApi(), deadline);
             case Probe.Webhooks _ -> AdmissionWebhooks.read(reader(deadline));

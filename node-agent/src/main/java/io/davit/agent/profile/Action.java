@@ -1,5 +1,6 @@
 package io.davit.agent.profile;
 
+import io.davit.common.Names;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,8 @@ public sealed interface Action {
             CORDON,
             UNCORDON,
             DRAIN,
+            /** A drain by the rules that its arguments give. */
+            EVICT,
             DELETE,
             /** Only the password that K3s keeps of a machine that had this name before. */
             FORGET_PASSWORD,
@@ -106,6 +109,16 @@ public sealed interface Action {
         @Override
         public Map<String, Pattern> arguments() {
             return Map.of();
+        }
+    }
+
+    /**
+     * A Job is made of a CronJob through the API of the server on this host, and has to succeed.
+     */
+    record JobTask(String name, Duration deadline) implements Action {
+        @Override
+        public Map<String, Pattern> arguments() {
+            return Map.of("namespace", Names.LABEL, "name", Probe.NODE);
         }
     }
 

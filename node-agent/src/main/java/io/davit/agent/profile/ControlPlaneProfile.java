@@ -22,6 +22,17 @@ final class ControlPlaneProfile {
     private static final Pattern LABELS_AND_TAINTS =
             Pattern.compile("[A-Za-z0-9._/=,:;-]{1,16384}");
     private static final Pattern TRUE_OR_FALSE = Pattern.compile("true|false");
+
+    /** Times in seconds; without a grace period each Pod has its own. */
+    private static final Map<String, Pattern> DRAIN_RULES =
+            Map.of(
+                    "timeout",
+                    Pattern.compile("[1-9][0-9]{0,3}"),
+                    "grace",
+                    Pattern.compile("([1-9][0-9]{0,3})?"),
+                    "on-blocked",
+                    Pattern.compile("stop|skip|force"));
+
     private static final Duration LONGEST_DRAIN = Duration.ofHours(2);
     private static final Duration DATASTORE = Duration.ofSeconds(30);
     private static final Probe READYZ = new Probe.ApiChecks("readyz", "/readyz");
@@ -70,6 +81,7 @@ final class ControlPlaneProfile {
                         new Probe.NodeStates("node-states"),
                         new Probe.RequestedApis("requested-apis"),
                         new Probe.Webhooks("webhooks"),
+                        new Probe.Workload("workload"),
                         new Probe.PackagedCharts("packaged-charts"),
                         new Probe.HeldPods("held-pods"))
                 .watched(
@@ -83,12 +95,14 @@ final class ControlPlaneProfile {
                         node("cordon", Task.CORDON, Map.of("by", Names.LABEL)),
                         node("uncordon", Task.UNCORDON, Map.of("by", Names.LABEL)),
                         node("drain", Task.DRAIN, Map.of("force", TRUE_OR_FALSE)),
+                        node("evict", Task.EVICT, DRAIN_RULES),
                         node("delete", Task.DELETE, Map.of()),
                         node("forget-password", Task.FORGET_PASSWORD, Map.of("uid", UID_OR_NONE)),
                         node(
                                 "label",
                                 Task.LABEL,
                                 Map.of("labels-and-taints", LABELS_AND_TAINTS, "uid", UID_OR_NONE)),
+                        new Action.JobTask("run-job", Duration.ofHours(1)),
                         new Action.BootstrapTask(
                                 "admit-next-token",
                                 DATASTORE,

@@ -125,6 +125,17 @@ public sealed interface Probe {
     /** What runs in kube-system and lacks Pods; ok if it can be read. */
     record Workloads(String name) implements Probe {}
 
+    /** One workload is there, and has all its Pods. Arguments kind, namespace, name. */
+    record Workload(String name) implements Probe {
+        private static final Pattern KIND =
+                Pattern.compile("Deployment|StatefulSet|DaemonSet|CronJob");
+
+        @Override
+        public Map<String, Pattern> arguments() {
+            return Map.of("kind", KIND, "namespace", Names.LABEL, "name", NODE);
+        }
+    }
+
     /** API versions that Kubernetes is going to drop, and that the server here was asked for. */
     record RequestedApis(String name) implements Probe {}
 

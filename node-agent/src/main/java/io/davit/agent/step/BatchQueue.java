@@ -6,8 +6,10 @@ import io.davit.proto.agent.v1.ExecuteBatch;
 import io.davit.proto.agent.v1.Step;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,9 @@ final class BatchQueue {
 
     private final Journal journal;
     private final Queue<ExecuteBatch> waiting = new ArrayDeque<>();
+
+    /** Those of them that were cancelled: they wait only to be answered. */
+    private final Set<ExecuteBatch> dropped = new HashSet<>();
 
     private volatile boolean closed;
 
@@ -129,6 +134,7 @@ final class BatchQueue {
         try {
             journal.epoch(obeyed);
             waiting.removeIf(batch -> batch.getEpoch() < obeyed.number());
+            dropped.removeIf(batch -> batch.getEpoch() < obeyed.number());
             return true;
         } catch (IOException e) {
             journalFailed(e);
@@ -161,7 +167,9 @@ final class BatchQueue {
 
     synchronized void cancel(String operationId) {
         cancelled = operationId;
-        waiting.removeIf(batch -> batch.getOperationId().equals(operationId));
+        waiting.stream()
+                .filter(batch -> batch.getOperationId().equals(operationId))
+                .forEach(dropped::add);
     }
 
     boolean isCancelled(String operationId) {
@@ -196,11 +204,14 @@ final class BatchQueue {
         return batch;
     }
 
-    /** May another step of this batch begin? */
+    /** Whether one that was just taken had been cancelled while it waited; asked once. */
+    synchronized boolean wasDropped(ExecuteBatch batch) {
+        return dropped.remove(batch);
+    }
+
+    /** Is this agent still there for whoever sent this batch? */
     boolean goesOn(ExecuteBatch batch) {
-        return !closed
-                && !isCancelled(batch.getOperationId())
-                && batch.getEpoch() >= journal.epoch().number();
+        return !closed && batch.getEpoch() >= journal.epoch().number();
     }
 
     /** Nothing more is done until it can be written; the agent starts itself anew then. */

@@ -28,7 +28,7 @@ import tools.jackson.databind.node.ObjectNode;
  *   <li>uncordon: only where the mark is Davit's.
  *   <li>label: labels and taints that Davit keeps; those it kept before and does so no more go,
  *       those of others stay.
- *   <li>drain: {@link NodeDrain}.
+ *   <li>drain, evict: {@link NodeDrain}.
  *   <li>delete: first the secret with its password and what {@link NodeDrain} left ending, then the
  *       object: a deletion that is cut off is planned again as long as the object is there.
  *   <li>forget-password: the secret alone. K3s keeps the next password that it is shown.
@@ -58,15 +58,17 @@ final class NodeActions {
         return switch (action.task()) {
             case CORDON -> cordon(by);
             case UNCORDON -> uncordon(by);
-            case DRAIN ->
-                    node().isEmpty()
-                            ? Optional.empty()
-                            : new NodeDrain(work, this, name, arguments.containsValue("true"))
-                                    .run();
+            case DRAIN -> drain(DrainRules.usual(arguments, work.deadline()));
+            case EVICT -> drain(DrainRules.given(arguments));
             case DELETE -> delete();
             case FORGET_PASSWORD -> forgetPassword();
             case LABEL -> label(parsed(arguments.getOrDefault("labels-and-taints", "")));
         };
+    }
+
+    private Optional<String> drain(DrainRules rules)
+            throws StepEnded, IOException, InterruptedException {
+        return node().isEmpty() ? Optional.empty() : new NodeDrain(work, this, name, rules).run();
     }
 
     private Optional<String> cordon(String by) throws StepEnded, IOException, InterruptedException {
@@ -264,6 +266,10 @@ final class NodeActions {
     }
 
     Answer send(Request request) throws StepEnded, InterruptedException {
+        return send(api, request);
+    }
+
+    static Answer send(KubeApi api, Request request) throws StepEnded, InterruptedException {
         try {
             return api.send(request, ANSWER);
         } catch (IOException e) {

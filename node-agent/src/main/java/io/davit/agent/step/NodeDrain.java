@@ -32,8 +32,9 @@ import tools.jackson.databind.node.ObjectNode;
  *       operation is cancelled it ends at once, and the node stays cordoned.
  * </ol>
  *
- * With force Pods without an owner go too, what was refused for {@value #PATIENCE_SECONDS} seconds
- * is deleted, and what has not ended that long after its grace period is left to the removal.
+ * With force Pods without an owner go too, what is still refused at the timeout of the {@link
+ * DrainRules} is deleted, and what has not ended {@value #PATIENCE_SECONDS} seconds after its grace
+ * period is left to the removal. Where the rules say skip, both kinds stay.
  *
  * @see <a
  *     href="https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/">API-initiated
@@ -53,17 +54,17 @@ final class NodeDrain {
     private final StepContext work;
     private final NodeActions node;
     private final String name;
-    private final boolean force;
+    private final DrainRules rules;
     private final Map<String, String> refused = new TreeMap<>();
     private Optional<Instant> silentSince = Optional.empty();
     private long waitedSeconds;
     private int moved;
 
-    NodeDrain(StepContext work, NodeActions node, String name, boolean force) {
+    NodeDrain(StepContext work, NodeActions node, String name, DrainRules rules) {
         this.work = work;
         this.node = node;
         this.name = name;
-        this.force = force;
+        this.rules = rules;
     }
 
     Optional<String> run() throws StepEnded, IOException, InterruptedException {
@@ -80,15 +81,26 @@ final class NodeDrain {
             work.endIfCancelled(why(left));
             refused.clear();
             waitedSeconds = Duration.ofNanos(work.system().clock().nanoTime() - began).toSeconds();
-            for (NodePod pod : left) {
+            boolean late = waitedSeconds >= rules.timeout().toSeconds();
+            var going = left.stream().filter(pod -> pod.owned() || !rules.skips()).toList();
+            for (NodePod pod : going) {
                 if (!pod.ending()) {
-                    evict(pod, silent || force && waitedSeconds >= PATIENCE_SECONDS);
+                    evict(pod, silent || rules.forces() && late);
                 }
             }
-            if (work.overdue()) {
+            if (rules.skips() && (late || going.isEmpty())) {
+                return Optional.of(
+                        "drained %s: %d Pods moved, %d stay: %s"
+                                .formatted(name, moved, left.size(), few(left)));
+            }
+            if (work.overdue() || rules.stops() && late) {
                 throw StepEnded.blocked(
                         "cannot drain %s within %d s: %s"
-                                .formatted(name, work.deadline().toSeconds(), why(left)),
+                                .formatted(
+                                        name,
+                                        (rules.stops() ? rules.timeout() : work.deadline())
+                                                .toSeconds(),
+                                        why(left)),
                         "free what holds them, then apply again; or delete them with"
                                 + " --force-drain");
             }
@@ -120,7 +132,8 @@ final class NodeDrain {
 
     private boolean isLeftToRemoval(NodePod pod, boolean silent) {
         return pod.endsBy()
-                .filter(by -> silent || force && isLongAgo(by, work.system().clock().instant()))
+                .filter(by ->
+                        silent || rules.forces() && isLongAgo(by, work.system().clock().instant()))
                 .isPresent();
     }
 
@@ -130,7 +143,7 @@ final class NodeDrain {
 
     private void needOwners(List<NodePod> pods) throws StepEnded {
         var without = pods.stream().filter(pod -> !pod.owned() && !pod.ending()).toList();
-        if (!force && !without.isEmpty()) {
+        if (rules.stops() && !without.isEmpty()) {
             throw StepEnded.blocked(
                     "cannot drain %s: nobody would start %s anew, since no controller owns them"
                             .formatted(name, few(without)),
@@ -142,7 +155,9 @@ final class NodeDrain {
         ObjectNode eviction = Json.object();
         eviction.put("apiVersion", "policy/v1").put("kind", "Eviction");
         eviction.putObject("metadata").put("name", pod.name()).put("namespace", pod.namespace());
-        eviction.set("deleteOptions", pod.options());
+        ObjectNode options = pod.options();
+        rules.graceSeconds().ifPresent(grace -> options.put("gracePeriodSeconds", grace));
+        eviction.set("deleteOptions", options);
         Answer answer =
                 node.send(
                         new Request(
@@ -151,8 +166,8 @@ final class NodeDrain {
                                 KubeApi.JSON,
                                 Json.write(eviction)));
         if (!answer.ok() && insist && answer.status() != 404) {
-            String options = Json.write(pod.options());
-            answer = node.send(new Request("DELETE", pod.path(), KubeApi.JSON, options));
+            answer =
+                    node.send(new Request("DELETE", pod.path(), KubeApi.JSON, Json.write(options)));
         }
         if (answer.ok()) {
             moved++;
@@ -167,7 +182,7 @@ final class NodeDrain {
         if (!budget.find()) {
             return message;
         }
-        if (!force && silentSince.isEmpty() && waitedSeconds >= SILENCE_SHOWS_SECONDS) {
+        if (rules.stops() && silentSince.isEmpty() && waitedSeconds >= SILENCE_SHOWS_SECONDS) {
             needRoom(pod, budget.group(1));
         }
         return "PodDisruptionBudget " + budget.group(1);

@@ -48,6 +48,9 @@ final class RunActionKind implements StepKind {
             return Comparison.Different.of(
                     "would ask the API server here, for node " + node, List.of());
         }
+        if (action instanceof Action.JobTask) {
+            return Comparison.Different.of("would run a Job, and wait for its end", List.of());
+        }
         if (action instanceof Action.BootstrapTask) {
             return Comparison.Different.of("would ask the datastore of k3s", List.of());
         }
@@ -93,6 +96,9 @@ final class RunActionKind implements StepKind {
         if (action instanceof Action.NodeTask node) {
             return new NodeActions(work, arguments).run(node, arguments);
         }
+        if (action instanceof Action.JobTask) {
+            return Optional.of(new CheckJob(work, arguments).run());
+        }
         if (action instanceof Action.BootstrapTask bootstrap) {
             return new BootstrapData(profile, work).run(bootstrap.task());
         }
@@ -104,7 +110,10 @@ final class RunActionKind implements StepKind {
                 switch (action) {
                     case Action.Argv argv -> run(argv, arguments, deadline, work);
                     case Action.UnixSocketLine line -> told(line, arguments, deadline, work);
-                    case Action.NodeTask _, Action.BootstrapTask _, Action.EtcdTask _ ->
+                    case Action.NodeTask _,
+                            Action.JobTask _,
+                            Action.BootstrapTask _,
+                            Action.EtcdTask _ ->
                             throw new IllegalStateException("these tasks are done above");
                     case Action.LoopbackHttp http ->
                             within(deadline, action, () -> request(http, arguments, deadline));

@@ -145,18 +145,24 @@ final class StepLoop implements Runnable {
     /** Does a batch, as far as it goes. */
     private void execute(ExecuteBatch batch)
             throws InterruptedException, StepRunner.JournalFailedException {
+        boolean dropped = queue.wasDropped(batch);
         for (Step step : batch.getStepsList()) {
             if (!queue.goesOn(batch)) {
                 return;
             }
-            Outcome outcome = once(batch, step);
+            Outcome outcome =
+                    once(batch, step, dropped || queue.isCancelled(batch.getOperationId()));
             if (!outcome.hasChanged() && !outcome.hasUnchanged()) {
                 return;
             }
         }
     }
 
-    private Outcome once(ExecuteBatch batch, Step step)
+    /**
+     * @param cancelled it is answered and not begun: unanswered, a pause would wait for its
+     *     deadline
+     */
+    private Outcome once(ExecuteBatch batch, Step step, boolean cancelled)
             throws InterruptedException, StepRunner.JournalFailedException {
         var key = new StepKey(batch.getOperationId(), step.getStepId(), step.getAttempt());
         var known = journal.result(key).flatMap(StepLoop::result);
@@ -168,7 +174,10 @@ final class StepLoop implements Runnable {
         var clock = parts.system().clock();
         long began = clock.nanoTime();
         try {
-            Outcome outcome = run(batch, step, key);
+            Outcome outcome =
+                    cancelled
+                            ? StepEnded.retry(Duration.ZERO, "cancelled: before it began").outcome()
+                            : run(batch, step, key);
             end(key, batch.getEpoch(), outcome, Duration.ofNanos(clock.nanoTime() - began));
             return outcome;
         } finally {

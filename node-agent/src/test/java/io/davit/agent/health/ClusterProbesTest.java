@@ -359,4 +359,41 @@ final class ClusterProbesTest {
         assertThat(read("webhooks", Map.of()).ok()).isTrue();
         assertThat(host.kubeApi().sent()).hasSize(2_000);
     }
+
+    private String workload(String kind, String resource, int status, String object)
+            throws InterruptedException {
+        host.kubeApi()
+                .answer(
+                        "GET /apis/" + resource.replace("/", "/v1/namespaces/shop/") + "/web",
+                        status,
+                        object.replace('\'', '"'));
+        return read("workload", Map.of("kind", kind, "namespace", "shop", "name", "web")).error();
+    }
+
+    @Test
+    void aWorkloadIsWellWithAllItsPodsAsItIsNow() throws Exception {
+        String whole =
+                "'spec':{'replicas':2},'status':{'observedGeneration':1,'availableReplicas':2}}";
+
+        assertThat(workload("Deployment", "apps/deployments", 200, "{" + whole)).isEmpty();
+        assertThat(
+                        workload(
+                                "Deployment",
+                                "apps/deployments",
+                                200,
+                                "{'metadata':{'generation':2}," + whole))
+                .contains("has changed");
+        assertThat(workload("StatefulSet", "apps/statefulsets", 200, "{'spec':{'replicas':3}}"))
+                .isEqualTo("StatefulSet shop/web has 0 of 3 Pods available");
+        assertThat(
+                        workload(
+                                "DaemonSet",
+                                "apps/daemonsets",
+                                200,
+                                "{'status':{'desiredNumberScheduled':5,'numberAvailable':4}}"))
+                .contains("4 of 5");
+        assertThat(workload("CronJob", "batch/cronjobs", 200, "{}")).isEmpty();
+        assertThat(workload("CronJob", "batch/cronjobs", 404, "{}"))
+                .isEqualTo("there is no CronJob shop/web");
+    }
 }

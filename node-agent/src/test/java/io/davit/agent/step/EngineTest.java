@@ -274,6 +274,9 @@ final class EngineTest {
 
         assertThat(harness.next().getOutcome().getRetry().getWhy())
                 .startsWith("cancelled: probe host.reaches: ");
+        assertThat(harness.next().getOutcome().getRetry().getWhy())
+                .as("what waited is answered")
+                .isEqualTo("cancelled: before it began");
         assertThat(harness.run(prepare("host"))).hasSize(1);
         assertThat(harness.host.exists("/etc/etcd/pki")).isFalse();
     }

@@ -501,4 +501,40 @@ class NodeActionsTest {
         harness.host.kubeApi().answerBy(request -> new Answer(503, "{\"message\":\"starting\"}"));
         assertThat(cordon().getFailed().getWhy()).contains("answered 503: starting");
     }
+
+    private Outcome evictHeldPod(String onBlocked) throws Exception {
+        server.owned("web-1");
+        server.owned("web-2");
+        server.budgets.put("default/web-2", "web");
+        return act(
+                "node-evict", Map.of("timeout", "90", "grace", "7", "on-blocked", onBlocked), 180);
+    }
+
+    @Test
+    void aDrainStopsAtTheTimeoutThatItWasGivenAndPodsGetItsGracePeriod() throws Exception {
+        assertThat(evictHeldPod("stop").getBlocked().getWhy())
+                .contains("within 90 s", "default/web-2");
+
+        assertThat(server.evictions).as("one a second").isBetween(85, 95);
+        assertThat(harness.host.kubeApi().sent())
+                .filteredOn(it -> it.method().equals("POST"))
+                .allMatch(it -> it.body().contains("\"gracePeriodSeconds\":7"));
+    }
+
+    @Test
+    void whatIsSkippedStaysAndIsNamed() throws Exception {
+        server.pod("alone", "");
+
+        assertThat(evictHeldPod("skip").getChanged().getWhat())
+                .contains("2 stay: default/alone, default/web-2");
+        assertThat(server.pods).containsOnlyKeys("default/alone", "default/web-2");
+    }
+
+    @Test
+    void forceComesOnlyAtTheTimeout() throws Exception {
+        assertThat(evictHeldPod("force").hasChanged()).isTrue();
+
+        assertThat(server.deleted).containsExactly("default/web-2");
+        assertThat(server.evictions).as("one a second").isBetween(85, 95);
+    }
 }

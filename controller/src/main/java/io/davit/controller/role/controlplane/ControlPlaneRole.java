@@ -20,6 +20,7 @@ import io.davit.controller.plan.HostWork;
 import io.davit.controller.plan.K3sToken;
 import io.davit.controller.plan.MaterialNames;
 import io.davit.controller.plan.Milestone;
+import io.davit.controller.plan.NodeTurn;
 import io.davit.controller.plan.NodeVersion;
 import io.davit.controller.plan.PlanBuilder;
 import io.davit.controller.plan.PlanContext;
@@ -33,6 +34,7 @@ import io.davit.controller.plan.ServiceWork.Change;
 import io.davit.controller.plan.ServiceWork.Downtime;
 import io.davit.controller.plan.SlotPlace;
 import io.davit.controller.plan.Soak;
+import io.davit.controller.plan.TurnGate;
 import io.davit.controller.role.BackendDrain;
 import io.davit.controller.role.HostInterface;
 import io.davit.controller.role.NodeLabelsConfig;
@@ -362,6 +364,11 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                 String ready = joins(context, server);
                 healthy.add(ready);
                 healthy.addAll(drain.endLeftovers(List.of(ready)));
+                if (upgrade) {
+                    new NodeTurn(context, draft, server.host())
+                            .giveBack(List.of(ready))
+                            .ifPresent(healthy::add);
+                }
                 if (running.anyOtherServer()) {
                     soak(context, draft, server).ifPresent(healthy::add);
                 }
@@ -392,7 +399,13 @@ public final class ControlPlaneRole implements CredentialedPlanner {
         if (server.service().restartsUnnoticed()) {
             return 0;
         }
-        return new BackendDrain(context, draft, server.host().name()).leftovers().isEmpty() ? 2 : 1;
+        return isInHand(context, draft, server.host()) ? 1 : 2;
+    }
+
+    /** An interrupted operation has taken its clients or its Pods. */
+    private static boolean isInHand(PlanContext context, PlanBuilder draft, BoundHost host) {
+        return context.isCordonedByUs(host)
+                || !new BackendDrain(context, draft, host.name()).leftovers().isEmpty();
     }
 
     /** Restarts one server behind its load balancers; what the next one waits for is added. */
@@ -403,6 +416,14 @@ public final class ControlPlaneRole implements CredentialedPlanner {
             Downtime downtime,
             List<String> healthy) {
         var drain = new BackendDrain(context, draft, server.host().name());
+        var node = new NodeTurn(context, draft, server.host());
+        if (server.service().restartsForUpgrade()) {
+            if (drain.leftovers().isEmpty()) { // else its restart is all that is left of its turn
+
+                healthy.addAll(TurnGate.before(context, draft, server.host(), healthy));
+            }
+            node.drainForUpgrade(healthy);
+        }
         if (drain.applies()) {
             server.work()
                     .controller(
@@ -426,6 +447,7 @@ public final class ControlPlaneRole implements CredentialedPlanner {
         healthy.addAll(
                 drain.applies() ? drain.end(List.of(ready)) : drain.endLeftovers(List.of(ready)));
         if (new RunningVersions(context).isOtherK3s(server.host())) {
+            node.giveBack(List.of(ready)).ifPresent(healthy::add);
             soak(context, draft, server).ifPresent(healthy::add);
         }
     }

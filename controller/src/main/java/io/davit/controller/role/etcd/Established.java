@@ -12,6 +12,7 @@ import io.davit.controller.plan.PlanContext;
 import io.davit.controller.plan.Planner;
 import io.davit.controller.plan.ServiceWork.Change;
 import io.davit.controller.plan.ServiceWork.Downtime;
+import io.davit.controller.plan.TurnGate;
 import io.davit.controller.spec.Role;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -87,6 +88,12 @@ final class Established {
         }
         var downtime = downtime(members.size());
         for (MemberWork member : restarting) {
+            if (member.service().restartsForUpgrade()) {
+                var before = new ArrayList<>(healthy);
+                before.addAll(draft.after(Milestone.MAY_UPGRADE));
+                healthy.addAll(
+                        TurnGate.window(context, draft, member.member().host() + ".etcd", before));
+            }
             serve(member, downtime, List.copyOf(healthy)).ifPresent(healthy::add);
         }
         draft.reached(Milestone.ETCD_SETTLED, healthy);
@@ -263,6 +270,9 @@ final class Established {
             return "another machine takes its place, since no other server knows the nodes: apply"
                     + " with --replace "
                     + host;
+        }
+        if (context.hosts(Role.ETCD).size() == 1) {
+            return "another machine takes its place: apply with --replace " + host;
         }
         return noServerServes()
                 ? "mend the servers first: take the role etcd from %s, apply, and give it back then"

@@ -1,23 +1,23 @@
 package io.davit.controller.role.reboot;
 
-import io.davit.controller.observe.RoleInventory.UnitState;
 import io.davit.controller.plan.AgentWork;
 import io.davit.controller.plan.BoundHost;
 import io.davit.controller.plan.ControllerWork;
 import io.davit.controller.plan.ControllerWork.AwaitTurn;
 import io.davit.controller.plan.Deadlines;
 import io.davit.controller.plan.Effect;
-import io.davit.controller.plan.NodeAction;
+import io.davit.controller.plan.NodeTurn;
 import io.davit.controller.plan.PlanBuilder;
 import io.davit.controller.plan.PlanContext;
+import io.davit.controller.plan.ProbeCall;
 import io.davit.controller.plan.Reason;
 import io.davit.controller.plan.Reason.Why;
+import io.davit.controller.plan.Soak;
 import io.davit.controller.plan.Step;
 import io.davit.controller.role.BackendDrain;
 import io.davit.controller.spec.Role;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -33,8 +33,6 @@ import java.util.Optional;
  * </ol>
  */
 final class HostReboot {
-
-    private static final String K3S = "k3s";
 
     private final PlanContext context;
     private final PlanBuilder draft;
@@ -71,12 +69,12 @@ final class HostReboot {
         if (!host.here()) {
             draft.away(host.name());
             awaitBoot();
-        } else if (recovery.isWell() && !isCordonedByUs()) {
+        } else if (recovery.isWell() && !context.isCordonedByUs(host)) {
             return false;
         }
         String well = recovery.await();
         new BackendDrain(context, draft, host.name()).endLeftovers(List.of(well));
-        giveBack(well);
+        new NodeTurn(context, draft, host).giveBack(List.of(well));
         return true;
     }
 
@@ -90,7 +88,8 @@ final class HostReboot {
                                 Deadlines.CONTROLLER)
                         .about(host.name(), "host")
                         .after(before));
-        empty();
+        var node = new NodeTurn(context, draft, host);
+        node.drainForReboot();
         var clients = new BackendDrain(context, draft, host.name());
         boolean balanced = host.has(Role.CONTROL_PLANE) && clients.applies();
         if (balanced) {
@@ -117,7 +116,8 @@ final class HostReboot {
         if (balanced) {
             well.addAll(clients.end(List.of(last)));
         }
-        giveBack(last).ifPresent(well::add);
+        node.giveBack(List.of(last)).ifPresent(well::add);
+        soak().ifPresent(well::add);
         return well;
     }
 
@@ -138,67 +138,16 @@ final class HostReboot {
                         .about(host.name(), "host"));
     }
 
-    private boolean isCordonedByUs() {
-        return context.node(host.name())
-                .filter(node -> node.cordonedBy().equals(context.spec().name()))
-                .isPresent();
-    }
-
-    private Step node(BoundHost server, String what, Map<String, String> more, Reason reason) {
-        return NodeAction.of(context, host, server, what, more, reason);
-    }
-
-    /** Nothing where there is no node. */
-    private void empty() {
-        var server = actor();
-        var node = context.node(host.name());
-        if (server.isEmpty() || node.isEmpty()) {
-            return;
-        }
-        var reason = new Reason(Why.ORDER, "a reboot ends its Pods");
-        if (!node.get().unschedulable()) {
-            draft.add(node(server.get(), "cordon", Map.of("by", context.spec().name()), reason));
-        }
-        var force = Map.of("force", "" + context.approval().forceDrain());
-        draft.add(
-                node(server.get(), "drain", force, reason)
-                        .within(Deadlines.DRAIN)
-                        .withDowntime("what its Pods keep in emptyDir volumes is lost"));
-    }
-
-    /** Another server that runs, by turns; itself where there is no other. */
-    private Optional<BoundHost> actor() {
-        var servers =
-                context.here(Role.CONTROL_PLANE).stream()
-                        .filter(it ->
-                                it.inventory(Role.CONTROL_PLANE.text())
-                                        .unit(K3S)
-                                        .filter(UnitState::active)
-                                        .isPresent())
-                        .toList();
-        var others = servers.stream().filter(it -> !it.equals(host)).toList();
-        return others.isEmpty()
-                ? servers.stream().findFirst()
-                : Optional.of(others.get(Math.floorMod(host.name().hashCode(), others.size())));
-    }
-
-    /**
-     * Its node takes Pods again, if Davit has cordoned it; the id of the step. It is in no host's
-     * queue, since that ends with the first step that goes wrong.
-     */
-    private Optional<String> giveBack(String well) {
-        String cordon = id("node/cordon");
-        var server = actor();
-        if (server.isEmpty() || !draft.has(cordon) && !isCordonedByUs()) {
-            return Optional.empty();
-        }
-        var reason = new Reason(Why.ORDER, "it has booted");
-        String turn = id("node/turn");
-        draft.add(Step.of(turn, new AwaitTurn(List.of(well)), reason, Deadlines.CONTROLLER));
-        draft.add(
-                node(server.get(), "uncordon", Map.of("by", context.spec().name()), reason)
-                        .on("", server.get().id(), Role.CONTROL_PLANE.text())
-                        .after(draft.has(cordon) ? List.of(cordon, turn) : List.of(turn)));
-        return Optional.of(id("node/uncordon"));
+    /** Drafts that its last role stays well for as long as the spec wants; the id of the step. */
+    Optional<String> soak() {
+        var role = host.ownRoles().getLast();
+        String probe =
+                switch (role) {
+                    case ETCD -> "health";
+                    case LOAD_BALANCER -> "haproxy-serving";
+                    case CONTROL_PLANE -> "readyz";
+                    case WORKER -> "kubelet";
+                };
+        return Soak.draft(context, draft, host, role.text(), ProbeCall.of(probe));
     }
 }

@@ -5,6 +5,7 @@ import io.davit.controller.plan.BoundHost;
 import io.davit.controller.plan.PlanBuilder;
 import io.davit.controller.plan.PlanContext;
 import io.davit.controller.plan.RolePlanner;
+import io.davit.controller.plan.TurnGate;
 import io.davit.controller.role.BackendDrain;
 import io.davit.controller.spec.Role;
 import java.util.ArrayList;
@@ -23,7 +24,8 @@ import java.util.Set;
  *       is to boot is the next plan's.
  *   <li>Then one after another: members of etcd, load balancers, servers; of those alike the one
  *       last that leads etcd or has the virtual IP, which both go over to another as it shuts down.
- *   <li>Workers last: one alone, then a tenth of them at a time.
+ *   <li>Workers last: one alone, then a tenth of them at a time, or as many as the spec says. Each
+ *       turn passes a {@link TurnGate}.
  *   <li>How one does it: {@link HostReboot}.
  * </ol>
  *
@@ -32,12 +34,11 @@ import java.util.Set;
  */
 public final class Reboots implements RolePlanner {
 
-    private static final int MOST_AT_ONCE = 50;
-
     @Override
     public void plan(PlanContext context, PlanBuilder draft) {
         var owed = new ArrayList<HostReboot>();
         var finished = new HashSet<String>();
+        var booted = new ArrayList<HostReboot>();
         for (var boot : context.approval().reboot().orElseThrow().boots().entrySet()) {
             var host = Optional.ofNullable(context.hosts().get(boot.getKey()));
             if (host.isEmpty()) {
@@ -54,10 +55,12 @@ public final class Reboots implements RolePlanner {
                 owed.add(reboot);
             } else if (reboot.finish()) {
                 finished.add(boot.getKey());
+            } else {
+                booted.add(reboot);
             }
         }
-        if (!endDrains(context, draft, finished) && finished.isEmpty()) {
-            begin(context, draft, owed);
+        if (!endDrains(context, draft, finished) && finished.isEmpty() && !owed.isEmpty()) {
+            begin(context, draft, owed, booted.stream().flatMap(it -> it.soak().stream()).toList());
         }
     }
 
@@ -79,26 +82,39 @@ public final class Reboots implements RolePlanner {
         return any;
     }
 
-    private static void begin(PlanContext context, PlanBuilder draft, List<HostReboot> owed) {
+    private static void begin(
+            PlanContext context, PlanBuilder draft, List<HostReboot> owed, List<String> soaked) {
         var hosts = new ArrayList<>(owed);
-        hosts.sort(Comparator.comparing((HostReboot it) -> turn(context, it.host())));
+        hosts.sort(
+                Comparator.comparing((HostReboot it) -> turn(context, it.host()))
+                        .thenComparing(it -> !context.isCordonedByUs(it.host()))
+                        .thenComparing(it -> !context.upgrade().isCanary(it.host().name())));
         RebootRules.check(context, hosts.stream().map(HostReboot::host).toList(), draft);
         int workers = (int) hosts.stream().filter(it -> isWorker(it.host())).count();
         int together = 1;
-        List<String> before = List.of();
+        var before = new ArrayList<>(soaked);
+        boolean gated = false;
         var batch = new ArrayList<String>();
         int count = 0;
         for (HostReboot reboot : hosts) {
+            if (!gated) {
+                before.addAll(TurnGate.before(context, draft, reboot.host(), before));
+                gated = !context.isCordonedByUs(reboot.host()); // such a one has no checks
+            }
             batch.addAll(reboot.begin(before));
             count++;
             if (count == together) {
-                before = List.copyOf(batch);
+                before = new ArrayList<>(batch);
+                gated = false;
                 batch.clear();
                 count = 0;
-                together = isWorker(reboot.host()) ? Math.clamp(workers / 10, 1, MOST_AT_ONCE) : 1;
+                together = isWorker(reboot.host()) ? context.upgrade().batchOf(workers) : 1;
             }
         }
-        draft.outline(RebootOutline.of(hosts.stream().map(HostReboot::host).toList()));
+        var outline =
+                new ArrayList<>(RebootOutline.of(hosts.stream().map(HostReboot::host).toList()));
+        outline.addAll(TurnGate.outline(context, draft.steps()));
+        draft.outline(outline);
     }
 
     static boolean isWorker(BoundHost host) {

@@ -2,6 +2,7 @@ package io.davit.controller.role.worker;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Workers that start k3s together, and those before them. */
@@ -14,6 +15,9 @@ final class Turns {
     private final List<String> always = new ArrayList<>();
     private List<String> before = List.of();
     private List<String> batch = new ArrayList<>();
+
+    private int workers;
+    private List<String> gate = List.of();
 
     private Turns(int first, int size, boolean success) {
         this.most = first;
@@ -38,10 +42,12 @@ final class Turns {
 
     /** Ids of the steps by which the batch before the next worker's is through. */
     List<String> before() {
-        if (batch.size() == most) {
+        if (workers == most) {
             before = List.copyOf(batch);
             batch = new ArrayList<>();
             most = size;
+            workers = 0;
+            gate = List.of();
         }
         return Stream.concat(always.stream(), before.stream()).toList();
     }
@@ -55,14 +61,23 @@ final class Turns {
         always.add(through);
     }
 
+    /** What the next worker's batch has to pass; it is drafted once for all of them. */
+    List<String> gate(Supplier<List<String>> drafting) {
+        if (gate.isEmpty()) {
+            gate = drafting.get();
+        }
+        return gate;
+    }
+
     /**
      * The worker is in the batch.
      *
-     * @param through id of the step by which it is
+     * @param through ids of the steps by which it is
      */
-    void add(String through) {
-        batch.add(through);
-        all.add(through);
+    void add(List<String> through) {
+        workers++;
+        batch.addAll(through);
+        all.addAll(through);
     }
 
     /** Ids of the steps by which all are through. */

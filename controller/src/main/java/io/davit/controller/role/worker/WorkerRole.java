@@ -12,6 +12,7 @@ import io.davit.controller.plan.Deadlines;
 import io.davit.controller.plan.HostWork;
 import io.davit.controller.plan.K3sToken;
 import io.davit.controller.plan.Milestone;
+import io.davit.controller.plan.NodeTurn;
 import io.davit.controller.plan.NodeVersion;
 import io.davit.controller.plan.PlanBuilder;
 import io.davit.controller.plan.PlanContext;
@@ -26,6 +27,7 @@ import io.davit.controller.plan.ServiceWork.Change;
 import io.davit.controller.plan.ServiceWork.Downtime;
 import io.davit.controller.plan.SlotPlace;
 import io.davit.controller.plan.Soak;
+import io.davit.controller.plan.TurnGate;
 import io.davit.controller.plan.UpgradePause;
 import io.davit.controller.role.Endpoint;
 import io.davit.controller.role.HostInterface;
@@ -39,6 +41,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -50,7 +53,8 @@ import java.util.stream.Stream;
  *
  * <p>For another version of k3s they restart after all servers: one alone, then a tenth of them at
  * a time or as many as the spec says, each batch only when those before are Ready, say that version
- * and have been well for as long as the spec wants. One that fails stops the others.
+ * and have been well for as long as the spec wants. One that fails stops the others. Each batch
+ * passes a {@link TurnGate} first, and is drained where the spec wants it ({@link NodeTurn}).
  */
 public final class WorkerRole implements RolePlanner {
 
@@ -77,15 +81,14 @@ public final class WorkerRole implements RolePlanner {
                 context.touched().stream()
                         .filter(host -> host.has(Role.WORKER) && !host.has(Role.CONTROL_PLANE))
                         .filter(BoundHost::here)
-                        .sorted(Comparator.comparing(running::isOtherK3s))
+                        .sorted(
+                                Comparator.comparing(running::isOtherK3s)
+                                        .thenComparing(host -> !context.isCordonedByUs(host))
+                                        .thenComparing(
+                                                host -> !context.upgrade().isCanary(host.name())))
                         .toList();
         var joining = Turns.joining(BATCH);
-        var upgrading =
-                Turns.upgrading(
-                        context.spec()
-                                .upgrade()
-                                .batch()
-                                .orElse(Math.clamp(workers.size() / 10, 1, BATCH)));
+        var upgrading = Turns.upgrading(context.upgrade().batchOf(workers.size()));
         boolean upgrade = workers.stream().anyMatch(running::isOtherK3s);
         boolean ofServers = running.anyOtherServer();
         for (BoundHost host : workers) {
@@ -126,12 +129,15 @@ public final class WorkerRole implements RolePlanner {
                 new ServiceWork(work, UNIT, context.record().restored().parameters(), List.of());
         var awaited = NodeVersion.awaited(context, host);
         boolean ready = isReady(context, host);
+        var pods = new NodeTurn(context, draft, host);
         if (joined
                 && awaited.isEmpty()
                 && service.settled(ready)
                 && (ready || !turns.needSuccess())) {
             service.draft(true, Downtime.NONE, List.of());
             if (turns.needSuccess()) {
+                pods.giveBack(draft.after(Milestone.ENDPOINT_SETTLED))
+                        .ifPresent(turns::alwaysAfter);
                 soak(context, draft, host).ifPresent(turns::alwaysAfter);
             }
             return;
@@ -159,6 +165,12 @@ public final class WorkerRole implements RolePlanner {
             after.add(forget);
         }
         after.addAll(FormerMachine.forget(context, draft, host));
+        if (turns.needSuccess() && service.restartsForUpgrade(ready)) {
+            Supplier<List<String>> gate = () -> TurnGate.before(context, draft, host, after);
+            // that of an interrupted turn has no checks, and is good for nobody else
+            after.addAll(context.isCordonedByUs(host) ? gate.get() : turns.gate(gate));
+            pods.drainForUpgrade(after);
+        }
         if (service.change() == Change.START || service.change() == Change.RESTART) {
             awaitEndpoint(context, work, after);
         }
@@ -171,9 +183,13 @@ public final class WorkerRole implements RolePlanner {
                 List.of());
         awaited.ifPresent(probe -> await(context, draft, work, "await-version", probe));
         String node = awaitNode(context, draft, work, host);
-        String through = turns.needSuccess() ? soak(context, draft, host).orElse(node) : node;
+        var through = new ArrayList<>(List.of(node));
+        if (turns.needSuccess()) {
+            pods.giveBack(List.of(node)).ifPresent(through::add);
+            soak(context, draft, host).ifPresent(through::add);
+        }
         if (turns.needSuccess() && turns.all().isEmpty() && isCanary(context, host)) {
-            UpgradePause.draft(context, draft, UpgradeStage.CANARY, List.of(through))
+            UpgradePause.draft(context, draft, UpgradeStage.CANARY, through)
                     .forEach(turns::alwaysAfter);
         }
         turns.add(through);

@@ -1,0 +1,62 @@
+package io.davit.controller.execute;
+
+import io.davit.controller.agentlink.StepOutcome;
+import io.davit.controller.execute.ClusterStore.AcceptedCluster;
+import io.davit.controller.plan.Blocker;
+import io.davit.controller.plan.ControllerWork;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An operation outside its cluster's maintenance window. It is paused, and does not wait as one
+ * that runs: that may take days, in which snapshots have to be taken and certificates renewed.
+ */
+final class ClosedWindow {
+
+    private static final String CAUSE = "paused by the file (upgrade.window)";
+
+    private ClosedWindow() {}
+
+    /** Does {@link ControllerWork.InWindow}. */
+    static StepOutcome look(AcceptedCluster cluster, Instant now) {
+        return cluster.spec()
+                .cluster()
+                .upgrade()
+                .window()
+                .filter(window -> !window.isOpen(now))
+                .<StepOutcome>map(window ->
+                        new StepOutcome.Retry(
+                                Duration.ZERO,
+                                "it goes on by itself on " + window.nextOpening(now)))
+                .orElseGet(StepOutcome.Unchanged::new);
+    }
+
+    /**
+     * Why it pauses after a round with these steps; empty while anything else is left to try again.
+     */
+    static Optional<Blocker> pause(OperationRecord operation, List<StepRecord> steps) {
+        var open =
+                steps.stream()
+                        .filter(it ->
+                                it.state() == StepState.RETRYING || it.state() == StepState.UNKNOWN)
+                        .toList();
+        if (open.isEmpty()
+                || !open.stream()
+                        .allMatch(it -> it.step().work() instanceof ControllerWork.InWindow)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Blocker.of(
+                        CAUSE,
+                        "%s; or now, to its end: davit operations resume %s"
+                                .formatted(open.getFirst().detail(), operation.id())));
+    }
+
+    /** It is paused for the window, and for nobody else. */
+    static boolean holds(OperationRecord operation) {
+        return operation.state() == OperationState.PAUSED
+                && operation.causes().stream().anyMatch(it -> it.cause().equals(CAUSE));
+    }
+}

@@ -1,0 +1,60 @@
+package io.davit.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The machine of each role loses its power for good and is replaced, under a client that asks every
+ * 100 ms on a new connection.
+ */
+@Tag("long")
+@Tag("real")
+class LostMachinesIT {
+
+    @Test
+    void noMachineIsSpecial() throws Exception {
+        try (var cluster = ExampleCluster.registered("it-lost", Example.HIGHLY_AVAILABLE)) {
+            cluster.apply(cluster.spec()).ok();
+            String holder =
+                    cluster.outside
+                            .holders(ScaledCluster.VIRTUAL_IP, List.of("e1", "e2"))
+                            .getFirst();
+
+            for (String host : List.of("s1", holder, "e3", "w1")) {
+                dies(cluster, host);
+                try (var client = Bystander.ofApi(cluster)) {
+                    cluster.davit("replace", host, "-f", cluster.spec().toString(), "--yes").ok();
+                    client.noticedNothing(host + " is replaced");
+                }
+                assertThat(cluster.apply(cluster.spec()).out()).contains("Nothing to do");
+            }
+
+            cluster.assertMembers(ExampleCluster.ETCD);
+            assertThat(cluster.ready("kubernetes.io/hostname")).hasSize(5);
+        }
+    }
+
+    /**
+     * And an empty one is at its address. What was under way to it fails with it; that is printed.
+     */
+    private static void dies(ExampleCluster cluster, String host) throws Exception {
+        try (var client = Bystander.ofApi(cluster)) {
+            await().until(() -> cluster.kubectl("get", "configmap", "notices").exitCode() == 0);
+            cluster.lab.lab("kill", host).ok();
+            cluster.lab.lab("reset", host).ok();
+            cluster.lab.tool("lab/stage", "agents", host).ok();
+            await().atMost(Duration.ofMinutes(2))
+                    .pollInterval(Duration.ofSeconds(2))
+                    .until(() -> cluster.plan(cluster.spec(), "--replace", host).exitCode() == 2);
+            JsonNode noticed = client.noticed(host + " dies");
+            noticed.path("failures").forEach(System.out::println);
+            assertThat(noticed.path("lost")).as(noticed.toString()).isEmpty();
+        }
+    }
+}

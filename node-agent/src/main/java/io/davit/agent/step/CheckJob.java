@@ -1,0 +1,129 @@
+package io.davit.agent.step;
+
+import io.davit.agent.json.Json;
+import io.davit.agent.system.KubeApi;
+import io.davit.agent.system.KubeApi.Answer;
+import io.davit.agent.system.KubeApi.Request;
+import io.davit.agent.system.Printable;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Runs a Job of a CronJob's template, as {@code kubectl create job --from} does, and waits for its
+ * end. What runs was put into the cluster by its own people: nothing of it comes from the
+ * controller.
+ *
+ * <p>One that succeeds, or is not wanted any more, is deleted. Any other stays for a day, with its
+ * log. Kubernetes ends and removes it by itself, also where this agent dies meanwhile.
+ *
+ * @see <a href="https://kubernetes.io/docs/concepts/workloads/controllers/job/">Jobs</a>
+ */
+final class CheckJob {
+
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration KEPT = Duration.ofDays(1);
+
+    private final StepContext work;
+    private final String namespace;
+    private final String cronJob;
+
+    CheckJob(StepContext work, Map<String, String> arguments) {
+        this.work = work;
+        this.namespace = arguments.getOrDefault("namespace", "");
+        this.cronJob = arguments.getOrDefault("name", "");
+    }
+
+    /** What was done, for people. */
+    String run() throws StepEnded, InterruptedException {
+        String job = create(template());
+        while (!hasSucceeded(job)) {
+            if (work.overdue()) {
+                throw failed(
+                        job, "has not ended within %d s".formatted(work.deadline().toSeconds()));
+            }
+            String running = "Job %s/%s runs".formatted(namespace, job);
+            try {
+                work.endIfCancelled(running);
+            } catch (StepEnded cancelled) {
+                delete(job);
+                throw cancelled;
+            }
+            work.progress(running);
+            work.pause(POLL);
+        }
+        delete(job);
+        return "a Job of CronJob %s/%s has succeeded".formatted(namespace, cronJob);
+    }
+
+    private JsonNode template() throws StepEnded, InterruptedException {
+        Answer answer = send(Request.get(path("cronjobs/" + cronJob)));
+        if (answer.status() == 404) {
+            throw StepEnded.blocked(
+                    "cannot run the check: there is no CronJob %s/%s".formatted(namespace, cronJob),
+                    "create it, or take it out of upgrade.checks; then apply again");
+        }
+        NodeActions.need(answer, "read CronJob " + cronJob);
+        return NodeActions.json(answer).at("/spec/jobTemplate");
+    }
+
+    /** The name that it got. */
+    private String create(JsonNode template) throws StepEnded, InterruptedException {
+        ObjectNode job = Json.object().put("apiVersion", "batch/v1").put("kind", "Job");
+        ObjectNode metadata = job.putObject("metadata").put("generateName", cronJob + "-davit-");
+        for (String kept : List.of("labels", "annotations")) {
+            template.path("metadata").optional(kept).ifPresent(it -> metadata.set(kept, it));
+        }
+        ObjectNode spec =
+                job.putObject("spec").put("activeDeadlineSeconds", work.deadline().toSeconds());
+        template.path("spec").forEachEntry(spec::set);
+        // with a shorter one it might be gone before anybody has seen how it ended
+        spec.put("ttlSecondsAfterFinished", KEPT.toSeconds());
+        Answer answer = send(new Request("POST", path("jobs"), KubeApi.JSON, Json.write(job)));
+        NodeActions.need(answer, "make a Job of CronJob " + cronJob);
+        return NodeActions.json(answer).at("/metadata/name").asString("");
+    }
+
+    /**
+     * @throws StepEnded where it has failed
+     */
+    private boolean hasSucceeded(String job) throws StepEnded, InterruptedException {
+        Answer answer = send(Request.get(path("jobs/" + job)));
+        NodeActions.need(answer, "read Job " + job);
+        for (JsonNode condition : NodeActions.json(answer).at("/status/conditions")) {
+            boolean holds = condition.path("status").asString("").equals("True");
+            String type = condition.path("type").asString("");
+            if (holds && type.equals("Complete")) {
+                return true;
+            }
+            if (holds && type.equals("Failed")) {
+                throw failed(
+                        job,
+                        "has failed: "
+                                + Printable.line(condition.path("message").asString(""), 200));
+            }
+        }
+        return false;
+    }
+
+    private StepEnded failed(String job, String how) {
+        return StepEnded.blocked(
+                "the check of CronJob %s/%s %s".formatted(namespace, cronJob, how),
+                "kubectl -n %s describe job/%s and its Pods' logs say why; mend that, then resume the operation"
+                        .formatted(namespace, job));
+    }
+
+    private void delete(String job) throws StepEnded, InterruptedException {
+        send(Request.delete(path("jobs/" + job) + "?propagationPolicy=Background"));
+    }
+
+    private String path(String below) {
+        return "/apis/batch/v1/namespaces/%s/%s".formatted(namespace, below);
+    }
+
+    private Answer send(Request request) throws StepEnded, InterruptedException {
+        return NodeActions.send(work.system().kubeApi(), request);
+    }
+}
