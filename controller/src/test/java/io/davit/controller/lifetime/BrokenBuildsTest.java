@@ -101,7 +101,7 @@ class BrokenBuildsTest {
     void withTwoOwners() {
         var build = new Build(UnaryOperator.identity(), false);
         isCaught(
-                "has no place",
+                "gets a second batch",
                 30,
                 build,
                 Kind.HOST_MOVES,
