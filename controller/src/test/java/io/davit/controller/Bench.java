@@ -178,7 +178,8 @@ public final class Bench {
                         fleet.voters().stream()
                                 .filter(it -> !it.isEmpty())
                                 .map(HostId::new)
-                                .collect(Collectors.toSet()))
+                                .collect(Collectors.toSet()),
+                        fleet.downgradeTo())
                 : EtcdVotes.UNKNOWN;
     }
 

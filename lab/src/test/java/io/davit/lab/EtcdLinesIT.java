@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 class EtcdLinesIT {
 
     private static final Example HOSTS = Example.HIGHLY_AVAILABLE;
+    private static final String IN_THE_WAY = "/usr/local/bin/.etcd.davit-new";
 
     @Test
     void nothingIsLostAndNobodyComesBack() throws Exception {
@@ -39,20 +41,50 @@ class EtcdLinesIT {
                 unnoticed(cluster, "a member is replaced on ", version, third);
             }
 
-            for (String before : lines.reversed().subList(1, lines.size())) {
-                var snapshot =
-                        cluster.newestSnapshot(
-                                it -> it.path("etcdVersion").asString().equals(before));
-                cluster.davit(
-                                "etcd",
-                                "restore",
-                                snapshot.path("name").asString(),
-                                "--with-versions",
-                                "--yes")
-                        .ok();
-                assertRuns(cluster, before, third);
+            var older = lines.reversed().subList(1, lines.size());
+            givenUp(cluster, older.getFirst(), lines.getLast(), third);
+            for (String before : older) {
+                unnoticed(cluster, "etcd goes back to ", before, third);
             }
+            cluster.apply(spec(cluster, lines.get(1), third), "--yes").ok();
+            var snapshot =
+                    cluster.newestSnapshot(
+                            it -> it.path("etcdVersion").asString().equals(lines.getFirst()));
+            cluster.davit(
+                            "etcd",
+                            "restore",
+                            snapshot.path("name").asString(),
+                            "--with-versions",
+                            "--yes")
+                    .ok();
+            assertRuns(cluster, lines.getFirst(), third);
         }
+    }
+
+    /**
+     * A downgrade gets no further than to be enabled, since no older program can be put in place.
+     */
+    private static void givenUp(ExampleCluster cluster, String older, String now, String third)
+            throws Exception {
+        var members = List.of("e1", "e2", third);
+        Supplier<String> status =
+                () ->
+                        cluster.etcdctl(
+                                        "e1",
+                                        HOSTS.address("e1"),
+                                        "endpoint",
+                                        "status",
+                                        "-w",
+                                        "json")
+                                .ok();
+        members.forEach(it -> cluster.lab.exec(it, "mkdir", "-p", IN_THE_WAY + "/full").ok());
+        cluster.apply(spec(cluster, older, third), "--yes");
+        assertThat(status.get()).contains("targetVersion");
+        members.forEach(it -> cluster.lab.exec(it, "rm", "-r", IN_THE_WAY).ok());
+
+        cluster.apply(spec(cluster, now, third), "--yes").ok();
+
+        assertThat(status.get()).doesNotContain("targetVersion");
     }
 
     private static Path spec(ExampleCluster cluster, String etcd, String third) throws IOException {

@@ -120,7 +120,8 @@ final class ProbeFromWire {
                                         Names.printable(it.getId()),
                                         Names.printable(it.getName()),
                                         it.getIsLearner()),
-                        it -> !it.id().isEmpty()));
+                        it -> !it.id().isEmpty()),
+                Names.printable(message.getDowngradeTo()));
     }
 
     private static ProbeDetails node(Node message) {

@@ -17,7 +17,8 @@ public final class OperationMessages {
 
     private OperationMessages() {}
 
-    public static Operation operation(OperationRecord operation, List<StepRecord> steps) {
+    public static Operation operation(
+            OperationRecord operation, List<StepRecord> steps, WayBack.Held snapshots) {
         var message =
                 Operation.newBuilder()
                         .setId(operation.id())
@@ -26,7 +27,7 @@ public final class OperationMessages {
                         .setState(state(operation.state()))
                         .setOperator(operation.operator())
                         .setStartedAt(Answers.timestamp(operation.startedAt()))
-                        .setWayBack(WayBack.of(operation, steps))
+                        .setWayBack(WayBack.of(operation, steps, snapshots))
                         .addAllNextVersions(
                                 operation.next().stream().map(NextSpec::versions).toList());
         operation.approval().snapshot().ifPresent(it -> message.setSnapshot(it.name()));

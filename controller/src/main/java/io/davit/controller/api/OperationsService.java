@@ -16,6 +16,7 @@ import io.davit.controller.execute.OperationStore;
 import io.davit.controller.execute.Operations;
 import io.davit.controller.execute.Operations.OperationRefusedException;
 import io.davit.controller.execute.StepRecord;
+import io.davit.controller.execute.WayBack;
 import io.davit.controller.store.Table;
 import io.davit.proto.operator.v1.ListOperationsRequest;
 import io.davit.proto.operator.v1.ListOperationsResponse;
@@ -47,13 +48,19 @@ public final class OperationsService extends OperationsGrpc.OperationsImplBase {
 
     private final Operations operations;
     private final OperationStore store;
+    private final WayBack.Held snapshots;
     private final Changes changes;
     private final Clock clock;
 
     public OperationsService(
-            Operations operations, OperationStore store, Changes changes, Clock clock) {
+            Operations operations,
+            OperationStore store,
+            WayBack.Held snapshots,
+            Changes changes,
+            Clock clock) {
         this.operations = operations;
         this.store = store;
+        this.snapshots = snapshots;
         this.changes = changes;
         this.clock = clock;
     }
@@ -79,7 +86,8 @@ public final class OperationsService extends OperationsGrpc.OperationsImplBase {
                     seen(request.getCluster(), Math.clamp(request.getLimit(), 1, MOST_LISTED))
                             .forEach(operation ->
                                     answer.addOperations(
-                                            OperationMessages.operation(operation, List.of())));
+                                            OperationMessages.operation(
+                                                    operation, List.of(), snapshots)));
                     return answer.build();
                 });
     }
@@ -132,7 +140,8 @@ public final class OperationsService extends OperationsGrpc.OperationsImplBase {
                         record(actor, what, id);
                         return OperationReply.newBuilder()
                                 .setOperation(
-                                        OperationMessages.operation(decision.take(), List.of()))
+                                        OperationMessages.operation(
+                                                decision.take(), List.of(), snapshots))
                                 .build();
                     } catch (OperationRefusedException e) {
                         throw Answers.refusal(
@@ -225,7 +234,7 @@ public final class OperationsService extends OperationsGrpc.OperationsImplBase {
      * Sends as fast as the operator reads. One who is slow misses what a step said in between,
      * never its last word or the end.
      */
-    private static final class Watcher implements OperationListener {
+    private final class Watcher implements OperationListener {
 
         private static final int MOST_WAITING = 500;
 
@@ -242,7 +251,7 @@ public final class OperationsService extends OperationsGrpc.OperationsImplBase {
             waiting.clear();
             waiting.add(
                     OperationEvent.newBuilder()
-                            .setSnapshot(OperationMessages.operation(operation, steps))
+                            .setSnapshot(OperationMessages.operation(operation, steps, snapshots))
                             .build());
             flush();
         }
@@ -262,7 +271,7 @@ public final class OperationsService extends OperationsGrpc.OperationsImplBase {
         public synchronized void ended(OperationRecord operation, List<StepRecord> steps) {
             waiting.add(
                     OperationEvent.newBuilder()
-                            .setEnded(OperationMessages.operation(operation, steps))
+                            .setEnded(OperationMessages.operation(operation, steps, snapshots))
                             .build());
             over = true;
             flush();

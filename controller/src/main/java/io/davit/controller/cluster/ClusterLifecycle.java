@@ -281,7 +281,9 @@ public final class ClusterLifecycle {
     private Plan observeAndPlan(Wanted wanted, Approval approval) throws InterruptedException {
         var plan =
                 planner.plan(wanted.spec(), wanted.bindings(), wanted.record(), approval)
-                        .warning(
+                        .with(
+                                RestorableSnapshot.againstOlderVersions(wanted, approval),
+                                List.of(),
                                 wanted.standIns().stream()
                                         .map(it -> it.text() + ": " + it.request())
                                         .toList());

@@ -19,7 +19,6 @@ import java.util.regex.Pattern;
  */
 public final class OperationIds {
 
-    private static final String TIME_PATTERN = "yyyyMMdd-HHmmss";
     private static final DateTimeFormatter TIME = OperationRecord.SECOND;
 
     /** In the order of their codes. */
@@ -77,7 +76,7 @@ public final class OperationIds {
 
     private static int number(String id) {
         return id.chars()
-                .skip(TIME_PATTERN.length() + 1)
+                .skip(id.length() - SOME_LETTERS)
                 .reduce(0, (number, it) -> number * LETTERS.length() + LETTERS.indexOf(it));
     }
 
@@ -87,7 +86,7 @@ public final class OperationIds {
             return Instant.MIN;
         }
         try {
-            return LocalDateTime.parse(id.substring(0, TIME_PATTERN.length()), TIME)
+            return LocalDateTime.parse(id.substring(0, id.lastIndexOf('-')), TIME)
                     .toInstant(ZoneOffset.UTC);
         } catch (DateTimeParseException e) {
             return Instant.MIN;

@@ -5,7 +5,9 @@ import io.davit.controller.plan.Blocker;
 import io.davit.controller.plan.EtcdState;
 import io.davit.controller.plan.Restored;
 import io.davit.controller.release.EtcdVersion;
+import io.davit.controller.release.K3sVersion;
 import io.davit.controller.snapshot.Snapshot;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,7 +22,32 @@ final class RestorableSnapshot {
      */
     private static final long REVISIONS = 1_000_000_000;
 
+    private static final String WITH_VERSIONS = "add --with-versions, or take an older one";
+
     private RestorableSnapshot() {}
+
+    /** While a restore is under way nothing runs that could tell which versions its data need. */
+    static List<Blocker> againstOlderVersions(Wanted wanted, Approval approval) {
+        if (!wanted.record().restoreIsUnderWay() || approval.restore().isPresent()) {
+            return List.of();
+        }
+        var with = wanted.seen().orElseThrow().spec().cluster();
+        var now = wanted.spec().cluster();
+        var lines = new ArrayList<String>();
+        if (now.k3sVersion().compareTo(with.k3sVersion()) < 0) {
+            lines.add("k3s.version: " + with.k3sVersion());
+        }
+        if (now.etcdVersion().compareTo(with.etcdVersion()) < 0) {
+            lines.add("etcd.version: " + with.etcdVersion());
+        }
+        return lines.stream()
+                .map(it ->
+                        Blocker.of(
+                                "a restore is under way, and an older version may not read its"
+                                        + " data",
+                                "first write %s, and apply".formatted(it)))
+                .toList();
+    }
 
     /**
      * @param held the snapshot of this name, if all of it is here
@@ -44,7 +71,16 @@ final class RestorableSnapshot {
             throw refused(
                     "the snapshot is of etcd %s, and etcd %s does not read it"
                             .formatted(then.get(), now),
-                    "take an older one, or a newer etcd.version");
+                    WITH_VERSIONS);
+        }
+        var k3s = wanted.spec().cluster().k3sVersion();
+        if (K3sVersion.parse(snapshot.origin().k3sVersion())
+                .filter(it -> it.compareTo(k3s) > 0)
+                .isPresent()) {
+            throw refused(
+                    "the snapshot is of k3s %s, and %s may not know what that has written"
+                            .formatted(snapshot.origin().k3sVersion(), k3s),
+                    WITH_VERSIONS);
         }
         var restored = wanted.record().restored();
         long revision = snapshot.content().revision();

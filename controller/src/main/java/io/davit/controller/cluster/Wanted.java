@@ -38,8 +38,13 @@ record Wanted(
     /** What a maintainer may write; machines have been let in by an admin. */
     private static final Pattern HARMLESS =
             Pattern.compile(
-                    "(hosts|pools)\\[.*|(k3s|etcd)\\.version|loadBalancer\\.port|etcd\\.snapshots\\..*|spares\\..*|upgrade\\.(?!checks\\[CronJob"
-                        + " ).*|(network|endpoint)\\..*");
+                    String.join(
+                            "|",
+                            "(hosts|pools)\\[.*",
+                            "(k3s|etcd)\\.version",
+                            "loadBalancer\\.port",
+                            "(etcd\\.snapshots|spares|network|endpoint)\\..*",
+                            "upgrade\\.(?!checks\\[CronJob ).*"));
 
     /** An accepted cluster as it stands. */
     static Wanted asAccepted(AcceptedCluster cluster) {

@@ -97,6 +97,7 @@ public record Envelope(
                         || startsInstead(step)
                         || letsIn(step)
                         || labels(step)
+                        || endsDowngrade(step)
                         || looks
                         || saves(step))
                 && destructiveIds.containsAll(destructiveIds(step));
@@ -127,6 +128,12 @@ public record Envelope(
                 && action.action().equals("node-label")
                 && step.effect() == Effect.NONE
                 && bindings.containsKey(step.host());
+    }
+
+    /** It leaves etcd with the approved version, and only members that run that can tell of it. */
+    private static boolean endsDowngrade(Step step) {
+        return step.work() instanceof AgentWork.RunAction it
+                && it.action().equals("downgrade-cancel");
     }
 
     /** A snapshot changes nothing, and any member may give it that is there when it is due. */

@@ -15,6 +15,7 @@ import io.davit.controller.plan.ProbeCall;
 import io.davit.controller.release.EtcdVersion;
 import io.davit.controller.spec.Role;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -32,8 +33,8 @@ final class EtcdReadings {
     }
 
     /**
-     * Asked only where it matters: some member has another version than is wanted, or it is not
-     * known how the last change of the members ended.
+     * Asked only where it matters: some member has or has fetched another version than is wanted,
+     * or it is not known how the last change of the members ended.
      *
      * @param members hosts that the controller made members
      */
@@ -48,15 +49,22 @@ final class EtcdReadings {
                 record.etcd() instanceof Bootstrapped etcd && etcd.change().isPresent()
                         || members.stream()
                                 .flatMap(id -> observed.host(id).stream())
-                                .flatMap(host -> placed(host).stream())
-                                .anyMatch(version -> !version.equals(wanted.toString()));
+                                .flatMap(host -> host.role(ROLE).artifact("etcd").stream())
+                                .anyMatch(it ->
+                                        !it.version().equals(wanted.toString())
+                                                || !it.fetchedSha256().isEmpty());
         return matters ? readInto(observed, members, patience) : observed;
     }
 
     /** The same in any case; unchanged where none can tell. */
     ObservedCluster readInto(ObservedCluster observed, List<HostId> members, Duration patience)
             throws InterruptedException {
-        for (HostId id : members) {
+        // the newest first: an older one may not know of downgrades
+        var byVersion =
+                members.stream()
+                        .sorted(Comparator.comparingInt(id -> -minorVersion(observed, id)))
+                        .toList();
+        for (HostId id : byVersion) {
             if (observed.host(id).filter(ObservedHost::connected).isPresent()) {
                 var told = ask(id, patience).filter(EtcdMember::servedRead);
                 if (told.isPresent()) {
@@ -67,8 +75,12 @@ final class EtcdReadings {
         return observed;
     }
 
-    private static Optional<String> placed(ObservedHost host) {
-        return host.role(ROLE).artifact("etcd").map(it -> it.version());
+    private static int minorVersion(ObservedCluster observed, HostId id) {
+        return observed.host(id)
+                .flatMap(host -> host.role(ROLE).artifact("etcd"))
+                .flatMap(it -> EtcdVersion.parse(it.version()))
+                .map(EtcdVersion::minor)
+                .orElse(0);
     }
 
     /** The name of a member is its HostId. */
@@ -84,7 +96,7 @@ final class EtcdReadings {
                 leader = host;
             }
         }
-        return new EtcdVotes(leader, voters);
+        return new EtcdVotes(leader, voters, told.downgradeTo());
     }
 
     private static Predicate<HostId> named(ListedMember member) {

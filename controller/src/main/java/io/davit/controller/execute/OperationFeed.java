@@ -71,7 +71,7 @@ final class OperationFeed {
         steps.put(step.step().id(), step);
         store.saveStep(operation.id(), step);
         tell(l -> l.step(step), listeners);
-        if (WayBack.turnsOn(step) && !WayBack.of(operation, steps()).isEmpty()) {
+        if (WayBack.changes(operation, this::steps, step)) {
             tell(l -> l.snapshot(operation, steps()), listeners);
         }
     }

@@ -2,23 +2,36 @@ package io.davit.controller.execute;
 
 import io.davit.controller.plan.AgentWork.EnsureArtifact;
 import io.davit.controller.plan.AgentWork.StoreBlob;
-import io.davit.controller.plan.Reason.Why;
+import io.davit.controller.release.EtcdVersion;
+import io.davit.controller.release.K3sVersion;
 import io.davit.controller.spec.Role;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * How the version of before comes back while an operation brings another one, and what that costs.
- * It follows from the steps of the newest plan alone: a snapshot is among them as long as nobody
- * has run the next version, and a program is put in place right before it is started.
+ * It follows from the steps of the newest plan: a snapshot is among them as long as nobody has run
+ * the next version, and a program is put in place right before it is started.
  */
 public final class WayBack {
 
     private WayBack() {}
 
+    /** The snapshots that are held; an earlier plan may have taken the one that leads back. */
+    @FunctionalInterface
+    public interface Held {
+        /**
+         * Name of a cluster's newest one from before these versions; an empty one does not count.
+         */
+        Optional<String> before(
+                String cluster, Optional<K3sVersion> k3s, Optional<EtcdVersion> etcd);
+    }
+
     /**
      * In one line, for people; empty where no version changes, and of a restore, which is that way.
      */
-    public static String of(OperationRecord operation, List<StepRecord> steps) {
+    public static String of(OperationRecord operation, List<StepRecord> steps, Held held) {
         var k3s = placings(steps, "k3s");
         var etcd = placings(steps, "etcd");
         if (operation.approval().restore().isPresent() || k3s.isEmpty() && etcd.isEmpty()) {
@@ -39,26 +52,63 @@ public final class WayBack {
                 etcd.isEmpty()
                         ? "k3s.version"
                         : k3s.isEmpty() ? "etcd.version" : "k3s.version and etcd.version";
-        if (saved.isPresent() && !server && (etcd.isEmpty() || !lastMember)) {
-            return first
-                    + "write the %s of before into the file again, and apply: nothing is lost"
-                            .formatted(which);
+        String byFile =
+                first
+                        + "write the %s of before into the file again, and apply: nothing is lost"
+                                .formatted(which);
+        boolean k3sAsBefore = k3s.isEmpty() || saved.isPresent() && !server;
+        if (k3sAsBefore && (etcd.isEmpty() || !lastMember)) {
+            return byFile;
         }
         String name =
                 saved.filter(it -> it.state().well())
                         .map(it -> ((StoreBlob) it.step().work()).name())
                         .filter(it -> !it.isEmpty())
+                        .or(() ->
+                                held.before(
+                                        operation.cluster(),
+                                        version(k3s).flatMap(K3sVersion::parse),
+                                        version(etcd).flatMap(EtcdVersion::parse)))
                         .orElse("SNAPSHOT (from before: davit etcd snapshots)");
-        return first
+        return (k3sAsBefore && goesBack(etcd)
+                        ? byFile + "; where a member does not serve, "
+                        : first)
                 + "davit etcd restore %s --with-versions, for the %s of before; what was written since is lost"
                         .formatted(name, which);
     }
 
-    /** It may be another one now that this step has begun. */
-    static boolean turnsOn(StepRecord step) {
-        return step.state() == StepState.RUNNING
-                && step.step().work() instanceof EnsureArtifact
-                && !step.step().role().equals(Role.WORKER.text());
+    /**
+     * Whether it is another one after a step has moved; the steps are asked for only if it may be.
+     */
+    static boolean changes(
+            OperationRecord operation, Supplier<List<StepRecord>> steps, StepRecord moved) {
+        if (moved.state() != StepState.RUNNING
+                || !(moved.step().work() instanceof EnsureArtifact)
+                || moved.step().role().equals(Role.WORKER.text())) {
+            return false;
+        }
+        Held none = (_, _, _) -> Optional.empty();
+        var now = steps.get();
+        var before =
+                now.stream()
+                        .map(it -> it.equals(moved) ? StepRecord.waiting(it.step()) : it)
+                        .toList();
+        return !of(operation, before, none).equals(of(operation, now, none));
+    }
+
+    /** Also when all members have had their turns. */
+    private static boolean goesBack(List<StepRecord> etcd) {
+        var before = etcd.getFirst().step().reason().replacedVersion().flatMap(EtcdVersion::parse);
+        return version(etcd)
+                .flatMap(EtcdVersion::parse)
+                .flatMap(now -> before.filter(now::goesBackTo))
+                .isPresent();
+    }
+
+    private static Optional<String> version(List<StepRecord> placings) {
+        return placings.stream()
+                .map(it -> ((EnsureArtifact) it.step().work()).version())
+                .findFirst();
     }
 
     /** The steps that put another version of a program in place of one. */
@@ -67,7 +117,7 @@ public final class WayBack {
                 .filter(it ->
                         it.step().work() instanceof EnsureArtifact artifact
                                 && artifact.artifact().equals(program)
-                                && it.step().reason().why() == Why.DIFFERS)
+                                && it.step().reason().replacedVersion().isPresent())
                 .toList();
     }
 }

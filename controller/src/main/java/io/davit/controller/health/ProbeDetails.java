@@ -37,6 +37,7 @@ public sealed interface ProbeDetails {
      *
      * @param servedRead it answered a linearizable read just then
      * @param members the member list, as it has it
+     * @param downgradeTo minor version to which a downgrade is enabled, "3.5"; else empty
      */
     record EtcdMember(
             String memberId,
@@ -45,7 +46,8 @@ public sealed interface ProbeDetails {
             long raftIndex,
             long dbSizeBytes,
             boolean servedRead,
-            List<ListedMember> members)
+            List<ListedMember> members,
+            String downgradeTo)
             implements ProbeDetails {
         public EtcdMember {
             members = List.copyOf(members);

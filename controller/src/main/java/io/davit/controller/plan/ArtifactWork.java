@@ -68,7 +68,9 @@ final class ArtifactWork {
         var ensure = EnsureArtifact.of(file.get());
         Why why = there.isEmpty() ? Why.ABSENT : Why.DIFFERS;
         String note =
-                there.isEmpty() ? "" : same ? "not in place" : "version " + there.get().version();
+                there.isEmpty()
+                        ? ""
+                        : same ? "not in place" : Reason.VERSION + there.get().version();
         if (input && there.isPresent() && runsAnother(name, file.get().sha256())) {
             fetch(file.get(), there.get(), new Reason(why, note));
             beforeStart.add(step("artifact." + name, ensure, new Reason(why, note)));

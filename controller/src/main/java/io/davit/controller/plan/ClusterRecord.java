@@ -53,6 +53,11 @@ public record ClusterRecord(
         return Stream.of(Role.values()).filter(role -> hasJoined(role.text(), host, id)).toList();
     }
 
+    /** The data of a snapshot count, and no server has come up with them yet. */
+    public boolean restoreIsUnderWay() {
+        return restored.times() > 0 && !(firstServer instanceof FirstServer.Started);
+    }
+
     public ClusterRecord withGeneration(long next) {
         return new ClusterRecord(cluster, next, etcd, firstServer, joined, restored);
     }

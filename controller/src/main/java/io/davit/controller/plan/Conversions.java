@@ -47,7 +47,7 @@ final class Conversions {
             hosts.computeIfPresent(
                     lost.name(), (_, host) -> isOther(lost, host) ? withoutK3s(host) : host);
         }
-        return context.with(hosts, SnapshotRestore.isIn(context) ? Map.of() : context.losing());
+        return context.with(hosts, context.isRestoring() ? Map.of() : context.losing());
     }
 
     /** What it was is there, or may be; what it is to be was not begun. */

@@ -5,6 +5,7 @@ import io.davit.controller.release.EtcdGround;
 import io.davit.controller.release.EtcdVersion;
 import io.davit.controller.spec.Role;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -13,6 +14,7 @@ import java.util.TreeMap;
  * <ol>
  *   <li>Up, one minor version at a time, and from a patch that is safe for it. Back to the one
  *       before while a member still runs that: until the last has another, all speak the older one.
+ *       Afterwards by a downgrade, where etcd has one ({@link EtcdVersion#goesBackTo}).
  *   <li>All members are here; and before the first restart all of them serve. Nobody joins
  *       meanwhile.
  * </ol>
@@ -40,8 +42,7 @@ final class EtcdUpgradeRules {
     }
 
     private void check() {
-        if (SnapshotRestore.isIn(context)
-                || !(context.record().etcd() instanceof EtcdState.Bootstrapped)) {
+        if (context.isRestoring() || !(context.record().etcd() instanceof EtcdState.Bootstrapped)) {
             return; // nothing serves that could be worse afterwards
         }
         context.here(Role.ETCD).forEach(this::betweenTwo);
@@ -49,7 +50,7 @@ final class EtcdUpgradeRules {
         for (BoundHost member : context.hosts(Role.ETCD)) {
             running.etcd(member).ifPresent(it -> members.putIfAbsent(it, member.name()));
         }
-        if (members.isEmpty() || members.size() == 1 && members.containsKey(wanted)) {
+        if (members.keySet().equals(Set.of(wanted))) {
             return;
         }
         for (BoundHost member : context.leaving(Role.ETCD)) {
@@ -57,17 +58,23 @@ final class EtcdUpgradeRules {
                     .filter(_ -> member.here())
                     .ifPresent(it -> members.putIfAbsent(it, member.name()));
         }
+        if (Set.of(wanted).containsAll(members.keySet())) {
+            return;
+        }
         var oldest = members.firstEntry();
         var newest = members.lastEntry();
-        if (newest.getKey().compareTo(wanted) > 0 && !oldest.getKey().equals(wanted)) {
+        if (newest.getKey().compareTo(wanted) > 0
+                && !oldest.getKey().equals(wanted)
+                && !newest.getKey().goesBackTo(wanted)) {
             draft.block(back(newest.getKey(), newest.getValue()));
             return;
         }
         notYet(oldest.getKey(), oldest.getValue()).ifPresent(draft::block);
-        if (newest.getKey().compareTo(wanted) < 0 && !isInPlace()) {
+        boolean untouched = !members.containsKey(wanted) && !isInPlace();
+        if (untouched) {
             nobodyJoins(oldest.getKey()); // later it may be in the place of one that was lost
         }
-        allServe(newest.getKey());
+        allServe(newest.getKey(), untouched);
     }
 
     /** A program is in place that its member was not restarted with: nobody knows what it runs. */
@@ -99,6 +106,19 @@ final class EtcdUpgradeRules {
     }
 
     private Blocker back(EtcdVersion newest, String member) {
+        var between =
+                EtcdGround.of(newest.minor() - 1)
+                        .map(EtcdGround::taken)
+                        .filter(it ->
+                                newest.goesBackTo(it)
+                                        && it.minor() > wanted.minor()
+                                        && it.goesBackTo(wanted));
+        if (between.isPresent()) {
+            return first(
+                    "etcd cannot go back to %s at once: %s runs %s"
+                            .formatted(wanted, member, newest),
+                    between.get().toString());
+        }
         return Blocker.of(
                         "etcd cannot go back to %s: %s runs %s, and no member runs %s any more"
                                 .formatted(wanted, member, newest, wanted),
@@ -161,10 +181,10 @@ final class EtcdUpgradeRules {
 
     /**
      * @param newest that any member runs
+     * @param before nobody has had a turn yet: what does not serve was like that
      */
-    private void allServe(EtcdVersion newest) {
-        // nobody has had a turn yet: what does not serve was like that
-        boolean before = newest.compareTo(wanted) < 0 && !isInPlace();
+    private void allServe(EtcdVersion newest, boolean before) {
+
         for (BoundHost member : context.hosts(Role.ETCD)) {
             if (joins(member)) {
                 continue;

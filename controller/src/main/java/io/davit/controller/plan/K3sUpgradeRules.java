@@ -51,7 +51,7 @@ final class K3sUpgradeRules {
     private void check() {
         var servers = servers();
         if (servers.isEmpty()
-                || SnapshotRestore.isIn(context)
+                || context.isRestoring()
                 || !(context.record().firstServer() instanceof FirstServer.Started)) {
             return; // nothing serves that could be worse afterwards
         }

@@ -105,8 +105,11 @@ public final class NodeTurn {
      */
     public Optional<String> giveBack(List<String> well) {
         String cordon = host.name() + "/node/cordon";
+        if (!draft.has(cordon) && !context.isCordonedByUs(host)) {
+            return Optional.empty();
+        }
         var server = context.serversFor(host).stream().findFirst();
-        if (server.isEmpty() || !draft.has(cordon) && !context.isCordonedByUs(host)) {
+        if (server.isEmpty()) {
             return Optional.empty();
         }
         var reason = new Reason(Why.ORDER, "it has had its turn");

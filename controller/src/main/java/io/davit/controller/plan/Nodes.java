@@ -202,7 +202,7 @@ final class Nodes {
      * their places.
      */
     void forgetReplaced() {
-        if (SnapshotRestore.isIn(context)) {
+        if (context.isRestoring()) {
             return; // nodes are those of a snapshot, and stay: only passwords are forgotten
         }
         for (BoundHost host : context.touched()) {

@@ -55,11 +55,6 @@ public record Plan(
         return new PlanBuilder().finish(cluster, generation);
     }
 
-    /** The same, and people are told this as well. */
-    public Plan warning(List<String> more) {
-        return with(List.of(), List.of(), more);
-    }
-
     /**
      * The same with what somebody has found who looked at it. It changes no step, and so the digest
      * stays.

@@ -103,7 +103,12 @@ public record PlanContext(
 
     /** How hosts take their turns. Nothing of the file's holds up a cluster that is restored. */
     public UpgradeSettings upgrade() {
-        return SnapshotRestore.isIn(this) ? UpgradeSettings.USUAL : spec.upgrade();
+        return isRestoring() ? UpgradeSettings.USUAL : spec.upgrade();
+    }
+
+    /** This plan begins a restore, or no server has come up yet with the data of one. */
+    public boolean isRestoring() {
+        return approval.restore().isPresent() || record.restoreIsUnderWay();
     }
 
     /** Davit has cordoned its node, for work that has not come to its end. */

@@ -70,9 +70,7 @@ public final class Planner {
             restore(input, approval.restore().get(), draft);
         } else {
             keep(
-                    SnapshotRestore.isUnderWay(input.record())
-                            ? SnapshotRestore.staying(input)
-                            : input,
+                    input.record().restoreIsUnderWay() ? SnapshotRestore.staying(input) : input,
                     draft);
         }
         return draft.finish(input.spec().cluster().name(), input.spec().generation());

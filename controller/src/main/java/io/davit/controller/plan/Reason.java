@@ -1,11 +1,23 @@
 package io.davit.controller.plan;
 
+import java.util.Optional;
+
 /**
  * Why a step is in the plan; it reaches the plan's print, the agent's log and the report.
  *
  * @param note what exactly, in a few words
  */
 public record Reason(Why why, String note) {
+
+    /** How the note begins of a step that puts a program in place of another version. */
+    static final String VERSION = "version ";
+
+    /** Of such a step, the version that was in place. */
+    public Optional<String> replacedVersion() {
+        return Optional.of(note)
+                .filter(it -> it.startsWith(VERSION))
+                .map(it -> it.substring(VERSION.length()));
+    }
 
     /** The closed list of causes. */
     public enum Why {

@@ -8,13 +8,15 @@ import io.davit.controller.release.K3sVersion;
 import io.davit.controller.release.Span;
 import io.davit.controller.spec.Role;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Which version of k3s and etcd a host runs, or ran last; not which was accepted or lies there.
  *
  * <p>It is that of the program in place, if the service was started with just that one; else k3s is
- * known by what its node says.
+ * known by what its node says. A service that Davit has stopped tells nothing of its start: the
+ * program in place counts for a server and a member then, if they had the data that count now.
  */
 public final class RunningVersions {
 
@@ -31,13 +33,50 @@ public final class RunningVersions {
         }
         return started(host.inventory(host.k3sRole().text()), host.k3s(), "k3s")
                 .or(() -> context.node(host.name()).map(NodeState::kubeletVersion))
+                .or(() -> stoppedServer(host))
                 .flatMap(K3sVersion::parse);
     }
 
     /** Of etcd; empty where it never ran, or nobody knows. */
     public Optional<EtcdVersion> etcd(BoundHost host) {
         var inventory = host.inventory(Role.ETCD.text());
-        return started(inventory, inventory.unit("etcd"), "etcd").flatMap(EtcdVersion::parse);
+        return started(inventory, inventory.unit("etcd"), "etcd")
+                .or(() -> stoppedMember(host))
+                .flatMap(EtcdVersion::parse);
+    }
+
+    private Optional<String> stoppedServer(BoundHost host) {
+        String role = Role.CONTROL_PLANE.text();
+        var record = context.record();
+        return stopped(
+                host.inventory(role),
+                "k3s",
+                unit ->
+                        record.hasJoined(role, host.name(), host.id())
+                                && !record.restored().isNewTo(unit.parameters()));
+    }
+
+    private Optional<String> stoppedMember(BoundHost host) {
+        return stopped(
+                host.inventory(Role.ETCD.text()),
+                "etcd",
+                unit ->
+                        context.record().etcd().members().stream()
+                                .filter(it -> it.hostId().equals(host.id()))
+                                .anyMatch(it ->
+                                        it.dataDirectory()
+                                                .equals(unit.parameters().get("data-dir"))));
+    }
+
+    private static Optional<String> stopped(
+            RoleInventory inventory, String program, Predicate<UnitState> hadTheData) {
+        return inventory
+                .unit(program)
+                .filter(unit ->
+                        !unit.running() && (!unit.enabled() || unit.startedWith().isEmpty()))
+                .filter(hadTheData)
+                .flatMap(_ -> inventory.artifact(program))
+                .map(placed -> placed.version());
     }
 
     private static Optional<String> started(

@@ -63,17 +63,6 @@ final class SnapshotRestore {
                         .filter(it -> it.compareTo(bound.spec().k3sVersion()) > 0);
     }
 
-    /** Its data count, and no server has come up with them yet. */
-    static boolean isUnderWay(ClusterRecord record) {
-        return record.restored().times() > 0
-                && !(record.firstServer() instanceof FirstServer.Started);
-    }
-
-    /** The same, or this plan begins it: nothing serves that could be worse afterwards. */
-    static boolean isIn(PlanContext context) {
-        return context.approval().restore().isPresent() || isUnderWay(context.record());
-    }
-
     /** The same input without the hosts that leave. */
     static PlanInput staying(PlanInput input) {
         var bindings = input.bindings();
@@ -222,7 +211,7 @@ final class SnapshotRestore {
         draft.steps().stream()
                 .filter(step -> step.work() instanceof AgentWork.FetchArtifact)
                 .forEach(step -> data.add(step.id()));
-        // in this order: a server that is stopped tells no more which version it ran
+        // clients before what they talk to
         List<String> before = data;
         for (Role role : stopping()) {
             before = stop(role, before, draft);

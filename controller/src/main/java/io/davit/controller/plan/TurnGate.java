@@ -125,6 +125,8 @@ public final class TurnGate {
                             .formatted(settings.soak().toMinutes()));
         }
         settings.window()
+                .filter(_ ->
+                        steps.stream().anyMatch(it -> it.work() instanceof ControllerWork.InWindow))
                 .ifPresent(window ->
                         lines.add(
                                 "hosts begin only %s: %s"

@@ -50,7 +50,7 @@ final class Upgrade {
         var fetched = draft.idsSince(before);
         draft.reached(
                 Milestone.MAY_UPGRADE,
-                begins() && !SnapshotRestore.isIn(context)
+                begins() && !context.isRestoring()
                         ? snapshot(fetched).map(List::of).orElse(fetched)
                         : fetched);
     }
@@ -116,8 +116,11 @@ final class Upgrade {
             return Optional.empty();
         }
         var after = new ArrayList<>(fetched);
-        // days before the first restart it would be a poor way back
-        if (!isUnknown()) {
+        // days before the first restart it would be a poor way back; and no window holds up etcd on
+        // its way back
+        if (context.here(Role.CONTROL_PLANE).stream().anyMatch(running::isOtherK3s)
+                || context.here(Role.ETCD).stream().anyMatch(running::isOlderEtcd)
+                        && !isUnknown()) {
             after.addAll(TurnGate.window(context, draft, "etcd.snapshot", fetched));
         }
         draft.add(

@@ -214,7 +214,20 @@ final class UpgradeOutline {
             lines.add("way back: only by the snapshot, and what was written since is lost");
             return; // the machines of all servers are new
         }
-        if (!begins) {
+        boolean etcdAlone =
+                !members.isEmpty() && context.touched().stream().noneMatch(running::isOtherK3s);
+        var lossless =
+                members.stream()
+                        .flatMap(it -> running.etcd(it).stream())
+                        .filter(context.spec().etcdVersion()::goesBackTo)
+                        .findFirst();
+        if (etcdAlone && lossless.isPresent() && !context.isRestoring()) {
+            lines.add(
+                    "way back: write etcd.version: %s again and apply, and nothing is lost; where a member does not serve, davit etcd restore --with-versions"
+                            .formatted(lossless.get()));
+            return;
+        }
+        if (!begins && (!etcdAlone || context.isRestoring())) {
             lines.add(
                     "way back: only by a snapshot from before (davit etcd snapshots), and what was"
                             + " written since is lost");

@@ -8,6 +8,7 @@ import io.davit.controller.plan.Blocker;
 import io.davit.controller.plan.Plan;
 import io.davit.controller.plan.Step;
 import io.davit.controller.plan.TurnGate;
+import io.davit.controller.release.EtcdVersion;
 import io.davit.controller.spec.Role;
 import io.davit.controller.spec.UpgradeCheck;
 import io.davit.controller.spec.ValidSpec;
@@ -49,11 +50,20 @@ public final class Preflight {
                 !spec.next().isEmpty() || plan.steps().stream().anyMatch(Preflight::bringsK3s);
         var drained = drained(plan);
         boolean checks = plan.steps().stream().anyMatch(TurnGate::isCheck);
+        var findings = new Findings();
+        if (plan.steps().stream()
+                .anyMatch(it -> downgradesEtcd(it, spec.cluster().etcdVersion()))) {
+            findings.concern(
+                    Blocker.of(
+                            "etcd goes back to an older version, and waits for no window: "
+                                    + spec.cluster().etcdVersion(),
+                            "if that is not meant, as with an old copy of the file, keep the"
+                                    + " etcd.version that runs"));
+        }
         if (!brings && !checks && drained.isEmpty()) {
-            return plan;
+            return findings.on(plan);
         }
         var servers = Servers.of(agents, spec.cluster(), bindings);
-        var findings = new Findings();
         var running = servers.versions();
         var wanted = spec.goal().k3sVersion();
         if (brings && !running.isEmpty() && running.last().compareTo(wanted) < 0) {
@@ -84,6 +94,16 @@ public final class Preflight {
     private static boolean stopsAtHeldPods(RunAction it) {
         return it.action().equals("node-drain") && "false".equals(it.args().get("force"))
                 || it.action().equals("node-evict") && "stop".equals(it.args().get("on-blocked"));
+    }
+
+    private static boolean downgradesEtcd(Step step, EtcdVersion to) {
+        return step.work() instanceof EnsureArtifact it
+                && it.artifact().equals("etcd")
+                && step.reason()
+                        .replacedVersion()
+                        .flatMap(EtcdVersion::parse)
+                        .filter(before -> before.compareTo(to) > 0)
+                        .isPresent();
     }
 
     private static boolean bringsK3s(Step step) {

@@ -41,4 +41,20 @@ public record EtcdVersion(int major, int minor, int patch) implements Comparable
     public String toString() {
         return major + "." + minor + "." + patch;
     }
+
+    /** Its minor version as etcd names it: "3.6". */
+    public String line() {
+        return major + "." + minor;
+    }
+
+    /**
+     * Whether members that all run this can go back with their data to the one that they ran
+     * before: of older minor versions only to the last, in a safe patch, and since 3.6.
+     */
+    public boolean goesBackTo(EtcdVersion before) {
+        return before.minor >= minor
+                || atLeast(3, 6)
+                        && before.minor + 1 == minor
+                        && EtcdGround.of(before.minor).filter(it -> it.isAbove(before)).isEmpty();
+    }
 }

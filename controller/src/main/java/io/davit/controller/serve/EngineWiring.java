@@ -263,7 +263,11 @@ public final class EngineWiring {
                         base.agents().events(),
                         base.clock()),
                 new OperationsService(
-                        execution.operations(), stored.operations(), base.changes(), base.clock()),
+                        execution.operations(),
+                        stored.operations(),
+                        stored.snapshots()::before,
+                        base.changes(),
+                        base.clock()),
                 new AdoptionService(
                         base.changes(),
                         base.records(),

@@ -7,6 +7,8 @@ import io.davit.controller.audit.Actor;
 import io.davit.controller.audit.Change;
 import io.davit.controller.audit.Changes;
 import io.davit.controller.disk.OpenFolder;
+import io.davit.controller.release.EtcdVersion;
+import io.davit.controller.release.K3sVersion;
 import io.davit.controller.store.Reads;
 import io.davit.controller.store.SealedSecrets;
 import io.davit.controller.store.StoreException;
@@ -286,6 +288,21 @@ public final class Snapshots {
             LOG.info("snapshot {} of cluster {} makes room for newer ones", old.name(), cluster);
             remove(Actor.controller(), "etcd.snapshot-retired", old);
         }
+    }
+
+    /** Name of a cluster's newest one, with its file, from before all versions that are given. */
+    public Optional<String> before(
+            String cluster, Optional<K3sVersion> k3s, Optional<EtcdVersion> etcd) {
+        return of(cluster).stream()
+                .filter(it -> isOlder(K3sVersion.parse(it.origin().k3sVersion()), k3s))
+                .filter(it -> isOlder(EtcdVersion.parse(it.content().etcdVersion()), etcd))
+                .filter(this::present)
+                .map(Snapshot::name)
+                .findFirst();
+    }
+
+    private static <V extends Comparable<V>> boolean isOlder(Optional<V> its, Optional<V> than) {
+        return than.isEmpty() || its.filter(it -> it.compareTo(than.get()) < 0).isPresent();
     }
 
     /** Removes one for good. */

@@ -27,7 +27,7 @@ public record UpgradeSettings(
         List<UpgradeCheck> checks) {
 
     /** K3s' own advice for agents that join. */
-    static final int MOST_TOGETHER = 50;
+    public static final int MOST_TOGETHER = 50;
 
     /** As where nothing is said of it. */
     public static final UpgradeSettings USUAL =

@@ -38,7 +38,8 @@ final class ProbeFromWireTest {
                                 true,
                                 List.of(
                                         new ProbeDetails.ListedMember(
-                                                "d88662f1402c7be0", "e1", true))),
+                                                "d88662f1402c7be0", "e1", true)),
+                                "3.3"),
                         new ProbeDetails.Backend(
                                 List.of(new ProbeDetails.Server("s1", true, "UP 1/2", "L4CON"))),
                         new ProbeDetails.VirtualIp("198.18.0.100", true),

@@ -15,6 +15,7 @@ import io.davit.controller.execute.WayBack;
 import io.davit.controller.health.ProbeDetails.HeldPod;
 import io.davit.controller.observe.NodeState;
 import io.davit.controller.plan.Approval;
+import io.davit.controller.release.Versions;
 import io.davit.controller.spec.ValidSpec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -26,6 +27,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Window, checks and drain, from a request to the machines. It is Monday noon at first. */
 class TurnSettingsTest {
@@ -89,6 +92,12 @@ class TurnSettingsTest {
         return approved(digest -> file(NEW, settings, digest));
     }
 
+    private OperationRecord goBack(String snapshot, Versions to) throws InterruptedException {
+        return approved(digest ->
+                new Request.Restore(
+                        "small", snapshot, Set.of(), Set.of(), Optional.of(to), digest));
+    }
+
     private OperationRecord ended(ClusterLifecycle.Answer answer) {
         assertThat(answer).isInstanceOf(Started.class);
         operation = ((Started) answer).operationId();
@@ -109,6 +118,10 @@ class TurnSettingsTest {
     private OperationState resumed() throws Exception {
         bench.resume(operation);
         return ended().state();
+    }
+
+    private String wayBack() {
+        return WayBack.of(ended(), bench.stored.steps(operation), bench.snapshots::before);
     }
 
     private List<String> upgraded() {
@@ -257,25 +270,64 @@ class TurnSettingsTest {
         afterDays(1);
         bench.fleet().api().unwell.add("smoke");
 
-        var back =
-                approved(digest ->
-                        new Request.Restore(
-                                "small",
-                                snapshot,
-                                Set.of(),
-                                Set.of(),
-                                Optional.of(before),
-                                digest));
+        var back = goBack(snapshot, before);
 
         assertThat(back.state()).isEqualTo(OperationState.DONE);
         var steps = bench.stored.steps(back.id());
-        assertThat(WayBack.of(back, steps)).isEmpty();
+        assertThat(wayBack()).isEmpty();
         // nothing stops before the older files are there
         assertThat(steps)
                 .filteredOn(it -> it.step().id().equals("w1/worker/stop"))
                 .singleElement()
                 .satisfies(it -> assertThat(it.step().dependsOn()).contains("w2/worker/fetch.k3s"));
         assertThat(upgraded()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aWayBackThatWasGivenUpLetsNothingOlderNearTheData(int attempts) throws Exception {
+        var before = ValidSpec.versions(bench.clusters.load("small").spec().cluster());
+        String snapshot = upgrade("").id();
+        for (int i = 0; i < attempts; i++) {
+            bench.fleet().fault("e1/etcd/stop", new StepOutcome.Blocked("it hangs", "end it"));
+            assertThat(goBack(snapshot, before).state()).isEqualTo(OperationState.FAILED);
+        }
+
+        assertThat(ask(file(OLD, "", ""))).asString().contains("k3s cannot go back to " + OLD);
+        assertThat(upgrade("").state()).isEqualTo(OperationState.DONE);
+        assertThat(goBack(snapshot, before).state()).isEqualTo(OperationState.DONE);
+    }
+
+    @Test
+    void aLaterPlanStillNamesTheSnapshotThatLeadsBack() throws Exception {
+        String snapshot = upgrade("pauseAfter: canary").id();
+        assertThat(ask(new Request.TakeSnapshot("small"))).isInstanceOf(Started.class);
+        bench.idle();
+
+        assertThat(resumed()).isEqualTo(OperationState.DONE);
+
+        assertThat(wayBack()).startsWith("davit etcd restore " + snapshot + " --with-versions");
+    }
+
+    @Test
+    void aSnapshotOfANewerK3sComesBackOnlyWithThat() throws Exception {
+        var before = ValidSpec.versions(bench.clusters.load("small").spec().cluster());
+        String older = upgrade("").id();
+        var after = ValidSpec.versions(bench.clusters.load("small").spec().cluster());
+        String newer = ended(ask(new Request.TakeSnapshot("small"))).id();
+        goBack(older, before);
+
+        assertThat(
+                        ask(
+                                new Request.Restore(
+                                        "small", newer, Set.of(), Set.of(), Optional.empty(), "")))
+                .asString()
+                .contains("add --with-versions");
+
+        bench.fleet().fault("e1/etcd/service.etcd", new StepOutcome.Blocked("it hangs", "end it"));
+        assertThat(goBack(newer, after).state()).isEqualTo(OperationState.FAILED);
+        assertThat(ask(file(OLD, "", ""))).asString().contains("first write k3s.version: " + NEW);
+        assertThat(upgrade("").state()).isEqualTo(OperationState.DONE);
     }
 
     @Test

@@ -174,7 +174,7 @@ class RestartGuardTest {
                 "member",
                 true,
                 "",
-                new EtcdMember(memberId(reached), "0", false, 100, 0, served, members));
+                new EtcdMember(memberId(reached), "0", false, 100, 0, served, members, ""));
     }
 
     private static ProbeReading refusing(String role) {

@@ -131,7 +131,6 @@ final class Edits {
                 ? file.withVersions(
                         Math.min(file.k3s() + 1 + random.nextInt(2), ClusterFile.K3S.size() - 1),
                         file.etcd())
-                : file.withVersions(
-                        file.k3s(), Math.min(file.etcd() + 1, ClusterFile.ETCD.size() - 1));
+                : file.withVersions(file.k3s(), (file.etcd() + 1) % ClusterFile.ETCD.size());
     }
 }

@@ -183,6 +183,27 @@ public class SnapshotRestoreTest {
         }
     }
 
+    @Test
+    void untilTheSnapshotCountsOnlyTheVersionsOfTodayStartAgain() {
+        int mark = ids(upgradedSince().plan()).indexOf(SnapshotRestore.MARK);
+        for (int done = 0; done <= mark; done++) {
+            var bench = upgradedSince();
+            String what = "given up after " + done;
+            assertThat(bench.run(bench.plan(), done)).as(what).isEmpty();
+            bench.restore = Optional.empty();
+
+            assertThat(bench.plan().blockers())
+                    .as(what)
+                    .asString()
+                    .contains(
+                            "k3s cannot go back", done == mark ? "its member does not serve" : "");
+
+            bench.accept(Specs.withVersions(bench.spec, "v1.34.1+k3s1", "3.6.14"));
+            settles(bench);
+            assertThat(bench.fleet.written()).as(what).isEqualTo("written later");
+        }
+    }
+
     /** Who gives up before the data of before are gone has them still. */
     @Test
     void anApplyBringsBackWhatThereWasUntilTheSnapshotCounts() {

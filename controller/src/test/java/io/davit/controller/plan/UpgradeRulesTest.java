@@ -139,8 +139,12 @@ class UpgradeRulesTest {
                 etcd("3.5.16", "3.6.14", "3.5.32 is the oldest that does", "etcd.version: 3.5.33"),
                 etcd("3.5.31", "3.7.1", "3.5.32 is the oldest that does", "etcd.version: 3.5.33"),
                 etcd("3.6.5", "3.7.1", "3.6.11 is the oldest that does", "etcd.version: 3.6.14"),
-                etcd("3.6.14", "3.5.33", "etcd cannot go back to 3.5.33", "etcd.version: 3.6.14"),
-                etcd("3.6.14", "3.6.13", "etcd cannot go back to 3.6.13", "etcd.version: 3.6.14"),
+                etcd(
+                        "3.7.1",
+                        "3.5.33",
+                        "etcd cannot go back to 3.5.33 at once",
+                        "etcd.version: 3.6.14"),
+                etcd("3.5.33", "3.4.37", "etcd cannot go back to 3.4.37", "etcd.version: 3.5.33"),
                 broken(
                         bench -> bench.fleet.kill(bench.id("w1"), "worker", "k3s-agent"),
                         "w1",

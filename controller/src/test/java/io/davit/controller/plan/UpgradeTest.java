@@ -8,6 +8,7 @@ import io.davit.controller.Bench;
 import io.davit.controller.Specs;
 import io.davit.controller.plan.AgentWork.EnsureArtifact;
 import io.davit.controller.plan.AgentWork.FetchArtifact;
+import io.davit.controller.preflight.Preflight;
 import io.davit.controller.spec.ClusterSpec.HostSpec;
 import io.davit.controller.spec.Role;
 import io.davit.controller.spec.ValidSpec;
@@ -18,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Another version of k3s or etcd: in which order, and what holds wherever it stops. */
 class UpgradeTest {
@@ -490,18 +493,82 @@ class UpgradeTest {
         write(bench, NEW, "3.6.14");
         var plan = bench.plan();
         assertThat(bench.run(plan, ids(plan).indexOf("e3/etcd/artifact.etcd"))).isEmpty();
+        assertThat(bench.plan().outline().getLast()).contains("write etcd.version: 3.5.33 again");
         write(bench, NEW, "3.5.33");
         assertThat(bench.plan().blockers()).isEmpty();
         assertThat(bench.run(bench.plan(), ALL)).isEmpty();
         allRun(bench, NEW);
+    }
 
-        write(bench, NEW, "3.6.14");
-        assertThat(bench.run(bench.plan(), ALL)).isEmpty();
+    private static Bench downgrading() {
+        var bench = built(NEW, "3.6.14");
         write(bench, NEW, "3.5.33");
+        return bench;
+    }
+
+    @Test
+    void etcdGoesBackWithItsDataAfterASnapshotAndADowngrade() {
+        var plan = downgrading().plan();
+
+        assertThat(step(plan, "e1/etcd/downgrade-enable").dependsOn()).contains("e1/etcd/snapshot");
+        assertThat(ids(plan))
+                .containsSubsequence("e1/etcd/downgrade-enable", "e1/etcd/artifact.etcd");
+        assertThat(plan.outline().getLast())
+                .contains("3.6.14 again and apply, and nothing is lost");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3.5.33", "3.6.14"})
+    void aDowngradeEndsEitherWayWhereverItStops(String chosen) {
+        int steps = downgrading().plan().steps().size();
+        for (int done = 0; done <= steps; done++) {
+            var bench = downgrading();
+            assertThat(bench.run(bench.plan(), done)).isEmpty();
+            for (String member : List.of("e1", "e2", "e3")) {
+                bench.fleet.powerOff(bench.id(member));
+                bench.fleet.powerOn(bench.id(member));
+            }
+            write(bench, NEW, chosen);
+
+            assertThat(bench.plan().blockers()).as("after %d", done).isEmpty();
+            assertThat(bench.run(bench.plan(), ALL)).isEmpty();
+
+            allRun(bench, NEW);
+            assertThat(bench.fleet.downgradeTo()).isEmpty();
+        }
+    }
+
+    @Test
+    void aMemberThatIsDownIsNotStartedWithAnOlderEtcd() {
+        var bench = downgrading();
+        bench.fleet.kill(bench.id("e2"), "etcd", "etcd");
+
         assertThat(bench.plan().blockers())
-                .extracting(Blocker::cause)
-                .containsExactly(
-                        "etcd cannot go back to 3.5.33: e1 runs 3.6.14, and no member runs 3.5.33"
-                                + " any more");
+                .asString()
+                .contains("apply with etcd.version: 3.6.14 first");
+    }
+
+    @Test
+    void aDowngradeIsCancelledForWhoJoinsOnItsWay() {
+        var bench = downgrading();
+        var plan = bench.plan();
+        assertThat(bench.run(plan, ids(plan).indexOf("e2/etcd/artifact.etcd"))).isEmpty();
+
+        write(bench, file(NEW, "3.5.33").replaceAll("(w[12], .*)worker", "$1etcd, worker"));
+
+        assertThat(bench.run(bench.plan(), ALL)).isEmpty();
+        allRun(bench, NEW);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3.5.33", "3.6.13"})
+    void anOlderEtcdIsAskedAbout(String older) throws Exception {
+        var bench = built(NEW, "3.6.14");
+        write(bench, NEW, older);
+
+        var plan = new Preflight(bench.fleet).look(bench.plan(), bench.spec, bench.bindings);
+
+        assertThat(plan.blockers()).isEmpty();
+        assertThat(plan.concerns()).asString().contains("etcd goes back", older);
     }
 }

@@ -97,7 +97,7 @@ final class SimulatedAgent {
                     world.serverAnswers(host)
                             ? world.api.runJob(work)
                             : new StepOutcome.Failed("connection refused", List.of());
-            case AgentWork.RunAction work when work.action().startsWith("member-") ->
+            case AgentWork.RunAction work when work.action().matches("(member|downgrade)-.*") ->
                     world.etcd().act(host, work);
             case AgentWork.RunAction work when work.action().equals("admit-next-token") ->
                     world.tokens().admitNext(host);
@@ -360,6 +360,9 @@ final class SimulatedAgent {
         role.slots.forEach((slot, file) -> unit.read.put(slot, file.content));
         unit.starts++;
         role.certificatesEnd = false;
+        if (name.equals("etcd")) {
+            world.etcd().started(host);
+        }
         unit.startedWith = new TreeMap<>(host.inputs(roleName, name, unit.parameters));
     }
 

@@ -7,6 +7,7 @@ import io.davit.controller.health.ProbeDetails;
 import io.davit.controller.health.ProbeDetails.EtcdMember;
 import io.davit.controller.health.ProbeDetails.ListedMember;
 import io.davit.controller.plan.AgentWork.RunAction;
+import io.davit.controller.release.EtcdVersion;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,6 +56,11 @@ final class SimulatedEtcd {
     private String token = "";
     private boolean established;
     private int changes;
+
+    /** Minor version whose form the data have, and that to which a downgrade is enabled. */
+    private String form = "";
+
+    private String downgradeTo = "";
 
     SimulatedEtcd(Collection<SimulatedHost> hosts, Consumer<String> violations) {
         this.hosts = hosts;
@@ -116,6 +122,8 @@ final class SimulatedEtcd {
                                     other.address + " runs while the cluster's data are replaced"));
             token = with;
             established = true;
+            form = "";
+            downgradeTo = "";
             members.clear();
             for (String member : parameters.getOrDefault("members", "").split(",", -1)) {
                 String url = member.substring(member.indexOf('=') + 1);
@@ -144,6 +152,9 @@ final class SimulatedEtcd {
                     "%s starts with members %s, but there are %s"
                             .formatted(host.address, told, there));
         }
+        if (!downgradeTo.isEmpty()) {
+            violations.accept(host.address + " joins during a downgrade");
+        }
         String own = String.valueOf(config.get("initial-advertise-peer-urls"));
         return find(it -> it.peerUrl.equals(own));
     }
@@ -155,6 +166,7 @@ final class SimulatedEtcd {
         if (established) {
             violations.accept("a second etcd was bootstrapped: " + with);
         }
+        form = "";
         token = with;
         members.clear();
         told.forEach(url -> members.add(new Member(newId(url), url, false)));
@@ -270,10 +282,48 @@ final class SimulatedEtcd {
                                     url,
                                     work.args().getOrDefault("others", ""),
                                     !"false".equals(work.args().get("learner")));
+            case "downgrade-enable", "downgrade-cancel" ->
+                    downgrade(work.args().getOrDefault("to", ""));
             case "member-promote" -> promote(member);
             case "member-remove" -> member.isEmpty() ? nothing() : remove(member.get());
             default -> throw new IllegalArgumentException("no action " + work.action());
         };
+    }
+
+    String downgradeTo() {
+        return downgradeTo;
+    }
+
+    private StepOutcome downgrade(String to) {
+        if (running().size() < members.size()) {
+            return new StepOutcome.Failed("a member does not answer", List.of());
+        }
+        downgradeTo = to;
+        settleForm();
+        return new StepOutcome.Changed("the data have the form of " + form);
+    }
+
+    private static String line(SimulatedHost host) {
+        return host.unit(ROLE, "etcd")
+                .flatMap(it -> EtcdVersion.parse(it.program))
+                .map(EtcdVersion::line)
+                .orElse("");
+    }
+
+    /** A member has started, with the program that was in place. */
+    void started(SimulatedHost host) {
+        if (established && has(host) && line(host).compareTo(form) < 0) {
+            violations.accept("etcd %s starts on data of %s".formatted(line(host), form));
+        }
+        settleForm();
+    }
+
+    private void settleForm() {
+        var lines = hosts.stream().filter(this::has).map(SimulatedEtcd::line).sorted().toList();
+        if (!lines.isEmpty() && lines.size() == members.size()) {
+            downgradeTo = lines.getLast().equals(downgradeTo) ? "" : downgradeTo;
+            form = downgradeTo.isEmpty() ? lines.getFirst() : downgradeTo;
+        }
     }
 
     private static StepOutcome nothing() {
@@ -331,7 +381,14 @@ final class SimulatedEtcd {
                 members.stream().map(it -> new ListedMember(it.id, it.name, it.learner)).toList();
         String leader = members.stream().map(it -> it.id).sorted().findFirst().orElse("0");
         return new EtcdMember(
-                own.get().id, leader, own.get().learner, 100, 20480, serves(host), listed);
+                own.get().id,
+                leader,
+                own.get().learner,
+                100,
+                20480,
+                serves(host),
+                listed,
+                line(host).compareTo("3.6") < 0 ? "" : downgradeTo);
     }
 
     /** Names of those with a vote. */

@@ -315,6 +315,10 @@ public final class SimulatedFleet implements Agents {
         return host(id).unit(role, unit).map(u -> u.starts).orElse(0);
     }
 
+    public synchronized String downgradeTo() {
+        return world.etcd().downgradeTo();
+    }
+
     public synchronized int totalStarts() {
         return hosts.values().stream()
                 .flatMap(h -> h.roles.values().stream())

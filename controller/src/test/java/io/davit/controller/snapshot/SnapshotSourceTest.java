@@ -23,7 +23,7 @@ class SnapshotSourceTest {
     }
 
     private static Answer member(String id, long index, boolean learner, boolean served) {
-        return new Told(new EtcdMember(id, "1", learner, index, 20480, served, List.of()));
+        return new Told(new EtcdMember(id, "1", learner, index, 20480, served, List.of(), ""));
     }
 
     private static SnapshotSource.Choice of(Answer e1, Answer e2, Answer e3) {

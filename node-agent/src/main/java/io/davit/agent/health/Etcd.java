@@ -33,7 +33,12 @@ public final class Etcd {
     public record Member(
             String id, String name, String peerUrl, String clientUrl, boolean learner) {}
 
-    /** What a member says of itself. */
+    /**
+     * What a member says of itself.
+     *
+     * @param storage minor version whose form its data have, "3.6"; empty before 3.6
+     * @param downgradeTo minor version to which a downgrade is enabled; else empty
+     */
     public record Status(
             String memberId,
             String leaderId,
@@ -41,7 +46,9 @@ public final class Etcd {
             long raftIndex,
             String version,
             long databaseBytes,
-            long revision) {}
+            long revision,
+            String storage,
+            String downgradeTo) {}
 
     /** A snapshot's file, as etcd's own program reads it. */
     public record Snapshot(int hash, long revision, long totalKeys, long totalBytes) {}
@@ -107,7 +114,14 @@ public final class Etcd {
                 status.path("raftIndex").asLong(0),
                 status.path("version").asString(""),
                 status.path("dbSize").asLong(0),
-                header.path("revision").asLong(0));
+                header.path("revision").asLong(0),
+                minor(status.path("storageVersion").asString("")),
+                minor(status.path("downgradeInfo").path("targetVersion").asString("")));
+    }
+
+    /** "3.6" of "3.6.14"; empty of nothing. */
+    public static String minor(String version) {
+        return version.replaceFirst("^(\\d+\\.\\d+)\\..*", "$1");
     }
 
     /** Whether the member on this host is a learner: it tells nothing of the others. */

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -48,6 +49,16 @@ public final class Etcdctl {
     public void promote(String endpoint, Duration deadline, String memberId)
             throws IOException, InterruptedException {
         run("simple", endpoint, deadline, "member", "promote", memberId);
+    }
+
+    /** Enables a downgrade to a minor version, or without one cancels it. Since etcd 3.6. */
+    public void downgrade(String endpoint, Duration deadline, Optional<String> to)
+            throws IOException, InterruptedException {
+        if (to.isPresent()) {
+            run("simple", endpoint, deadline, "downgrade", "enable", to.get());
+        } else {
+            run("simple", endpoint, deadline, "downgrade", "cancel");
+        }
     }
 
     String run(String endpoint, Duration deadline, String... arguments)

@@ -101,6 +101,7 @@ public final class ProbeToWire {
                         .setIsLearner(status.learner())
                         .setRaftIndex(status.raftIndex())
                         .setDbSizeBytes(status.databaseBytes())
+                        .setDowngradeTo(member.status().downgradeTo())
                         .setServedRead(member.servedRead());
         for (Etcd.Member listed : member.members()) {
             message.addMembers(

@@ -122,7 +122,7 @@ public sealed interface Action {
         }
     }
 
-    /** Something done to the membership of etcd, through the member on this host. */
+    /** Something done to etcd as a whole, through the member on this host. */
     record EtcdTask(String name, Map<String, Pattern> arguments, Duration deadline, Task task)
             implements Action {
 
@@ -137,7 +137,11 @@ public sealed interface Action {
             /** A learner gets its vote, once it has what the others have. */
             PROMOTE,
             /** Another host is no member any more. */
-            REMOVE
+            REMOVE,
+            /** The data get the form of the minor version before. */
+            ENABLE_DOWNGRADE,
+            /** They get that of what the members run again. */
+            CANCEL_DOWNGRADE
         }
     }
 

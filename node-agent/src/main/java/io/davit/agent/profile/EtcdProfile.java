@@ -151,7 +151,17 @@ final class EtcdProfile {
                                         "others",
                                         Pattern.compile(PEER_URL + "(," + PEER_URL + "){0,7}"))),
                         membership("member-promote", Task.PROMOTE, Map.of()),
-                        membership("member-remove", Task.REMOVE, Map.of()))
+                        membership("member-remove", Task.REMOVE, Map.of()),
+                        new Action.EtcdTask(
+                                "downgrade-enable",
+                                Map.of("to", Pattern.compile("3\\.[0-9]{1,2}")),
+                                LONGEST_CATCH_UP,
+                                Task.ENABLE_DOWNGRADE),
+                        new Action.EtcdTask(
+                                "downgrade-cancel",
+                                Map.of(),
+                                LONGEST_CATCH_UP,
+                                Task.CANCEL_DOWNGRADE))
                 .ports(new Port(2379, false), new Port(2380, false), new Port(2381, true))
                 .probes(
                         HEALTH,

@@ -15,9 +15,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Tells etcd of a member that joins or leaves, through the one on this host. What has been done
- * already is left alone: a member is known by its name, which is its HostId, and before its first
- * start, when it has none, by its peer URL.
+ * Tells etcd of a member that joins or leaves, or of a downgrade of all, through the one on this
+ * host. What has been done already is left alone: a member is known by its name, which is its
+ * HostId, and before its first start, when it has none, by its peer URL.
  *
  * <p>Tried with etcd 3.4.23, 3.5.16 and 3.6.14. Until all members have been connected for five
  * seconds, adding and removing end in {@code unhealthy cluster}. A learner is refused its vote by
@@ -39,11 +39,13 @@ final class EtcdMembers {
     private final String name;
     private final String peerUrl;
     private final Set<String> others;
+    private final String to;
 
     EtcdMembers(StepContext work, Map<String, String> arguments) {
         this.work = work;
         this.etcd = new Etcd(work.system().files(), work.system().processes());
         this.etcdctl = new Etcdctl(work.system().processes());
+        this.to = arguments.getOrDefault("to", "");
         this.name = arguments.getOrDefault("member", "");
         this.peerUrl = arguments.getOrDefault("peer-url", "");
         this.others = Set.of(arguments.getOrDefault("others", "").split(",", -1));
@@ -56,6 +58,14 @@ final class EtcdMembers {
             case ADD -> patiently("add it", () -> add(own));
             case PROMOTE -> promote(own);
             case REMOVE -> patiently("remove it", () -> remove(own));
+            case ENABLE_DOWNGRADE ->
+                    patiently(
+                            "prepare etcd for " + to,
+                            () -> Optional.of(new EtcdDowngrade(etcd, etcdctl, own).enable(to)));
+            case CANCEL_DOWNGRADE ->
+                    patiently(
+                            "cancel the downgrade",
+                            () -> Optional.of(new EtcdDowngrade(etcd, etcdctl, own).cancel()));
         };
     }
 

@@ -133,6 +133,11 @@ public final class HostFiles implements FileView {
         return Optional.of(known.digest());
     }
 
+    /** Spares the reading of a file that was verified a moment ago, until it changes. */
+    public void noteDigest(String path, String sha256) throws IOException {
+        status(path).ifPresent(it -> digests.put(path, new Known(it.stamp(), sha256)));
+    }
+
     @Override
     public List<String> list(String directory) throws IOException {
         Path path = resolve(directory);

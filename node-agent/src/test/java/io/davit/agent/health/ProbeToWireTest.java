@@ -34,7 +34,9 @@ final class ProbeToWireTest {
                                                 9,
                                                 "3.4.23",
                                                 20480,
-                                                1),
+                                                1,
+                                                "",
+                                                "3.3"),
                                         true,
                                         List.of(
                                                 new Etcd.Member(

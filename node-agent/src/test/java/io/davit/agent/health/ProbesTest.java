@@ -86,7 +86,9 @@ final class ProbesTest {
                                         9,
                                         "3.4.23",
                                         20480,
-                                        1),
+                                        1,
+                                        "",
+                                        ""),
                                 true,
                                 List.of(
                                         new Etcd.Member(

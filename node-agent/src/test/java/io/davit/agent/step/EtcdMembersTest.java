@@ -10,6 +10,7 @@ import io.davit.proto.agent.v1.Step;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -35,6 +36,7 @@ final class EtcdMembersTest {
 
     private final List<String> told = new ArrayList<>();
     private int leader = 1;
+    private String downgradeTo = "";
 
     /** So often it refuses to change anything. */
     private int refusals;
@@ -45,6 +47,7 @@ final class EtcdMembersTest {
         private String name;
         private boolean learner;
         private boolean serves = true;
+        private String storage = "3.6.0";
 
         private Member(int id, String peerUrl, String name) {
             this.id = id;
@@ -104,8 +107,9 @@ final class EtcdMembersTest {
         }
         if (command.equals("endpoint status")) {
             return ok(
-                    "[{\"Status\":{\"header\":{\"member_id\":%d},\"leader\":%d,\"isLearner\":%s,\"raftIndex\":50}}]"
-                            .formatted(asked.id, leader, asked.learner));
+                    "[{\"Status\":{\"header\":{\"member_id\":%d},\"leader\":%d,\"isLearner\":%s,\"raftIndex\":50,\"version\":\"3.6.14\",\"storageVersion\":\"%s\",\"downgradeInfo\":{\"targetVersion\":\"%s\"}}}]"
+                            .formatted(
+                                    asked.id, leader, asked.learner, asked.storage, downgradeTo));
         }
         if (command.startsWith("get")) {
             return ok("{}");
@@ -118,6 +122,8 @@ final class EtcdMembersTest {
         switch (words.get(0) + " " + words.get(1)) {
             case "member add" ->
                     is(argv.getLast().substring("--peer-urls=".length()), "").learner = true;
+            case "downgrade enable" -> downgradeTo = words.get(2) + ".0";
+            case "downgrade cancel" -> downgradeTo = "";
             case "member promote" -> member(words.get(2)).learner = false;
             case "member remove" -> members.remove(member(words.get(2)));
             default -> leader = Integer.parseInt(words.get(1), 16);
@@ -142,15 +148,17 @@ final class EtcdMembersTest {
 
     private Outcome does(String action, String peerUrl, Map<String, String> more)
             throws InterruptedException {
+        var arguments = new HashMap<>(more);
+        arguments.putAll(Map.of("member", name(peerUrl), "peer-url", peerUrl));
+        return does(action, arguments);
+    }
+
+    private Outcome does(String action, Map<String, String> arguments) throws InterruptedException {
         Step step =
                 EngineHarness.step("etcd", action)
                         .setDeadline(Duration.newBuilder().setSeconds(1800))
                         .setRunAction(
-                                RunAction.newBuilder()
-                                        .setAction(action)
-                                        .putArgs("member", name(peerUrl))
-                                        .putArgs("peer-url", peerUrl)
-                                        .putAllArgs(more))
+                                RunAction.newBuilder().setAction(action).putAllArgs(arguments))
                         .build();
         return harness.one(step);
     }
@@ -221,5 +229,40 @@ final class EtcdMembersTest {
         assertThat(does("member-remove", THIRD, Map.of()).hasChanged())
                 .as("who is lost is not needed")
                 .isTrue();
+    }
+
+    @Test
+    void aDowngradeIsEnabledOnceAndWaitsForTheDataOfEveryMember() throws Exception {
+        members.getFirst().storage = "3.5.0";
+        var slow = is(SECOND, name(SECOND));
+
+        assertThat(does("downgrade-enable", Map.of("to", "3.5")).getFailed())
+                .asString()
+                .contains("member 2 still have the form of 3.6");
+        slow.storage = "3.5.0";
+
+        assertThat(does("downgrade-enable", Map.of("to", "3.5")).hasChanged()).isTrue();
+        assertThat(told).singleElement().asString().startsWith("downgrade enable 3.5");
+    }
+
+    @Test
+    void dataThatAreAboutToLoseTheOlderFormNeedADowngradeToo() throws Exception {
+        members.getFirst().storage = "3.5.0";
+
+        does("downgrade-enable", Map.of("to", "3.5"));
+
+        assertThat(downgradeTo).isEqualTo("3.5.0");
+    }
+
+    @Test
+    void aDowngradeIsCancelledWhenTheDataHaveTheirFormAgain() throws Exception {
+        downgradeTo = "3.5.0";
+        members.getFirst().storage = "3.5.0";
+
+        assertThat(does("downgrade-cancel", Map.of()).hasFailed()).isTrue();
+        members.getFirst().storage = "3.6.0";
+
+        assertThat(does("downgrade-cancel", Map.of()).hasChanged()).isTrue();
+        assertThat(told).singleElement().asString().startsWith("downgrade cancel");
     }
 }

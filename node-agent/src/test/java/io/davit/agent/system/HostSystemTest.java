@@ -3,6 +3,7 @@ package io.davit.agent.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.davit.common.Digests;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -39,6 +40,18 @@ final class HostSystemTest {
                                 Duration.ofSeconds(10)));
         assertThat(finished.stdout().lines().map(line -> line.split("=", 2)[0]))
                 .containsExactlyInAnyOrder("PATH", "LC_ALL", "HOME", "KUBECONFIG");
+    }
+
+    @Test
+    void aVerifiedFileIsNotReadAgainUntilItChanges() throws Exception {
+        var files = files();
+        Path program = Files.writeString(directory.resolve("k3s"), "whole");
+
+        files.noteDigest("/k3s", "as verified");
+        assertThat(files.digest("/k3s")).contains("as verified");
+
+        Files.writeString(program, "cut");
+        assertThat(files.digest("/k3s")).contains(Digests.sha256Hex("cut"));
     }
 
     @Test

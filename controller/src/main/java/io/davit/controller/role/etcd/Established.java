@@ -72,10 +72,14 @@ final class Established {
         healthy.addAll(RestingMembers.start(context, draft, membership.leaving()));
         var members = new ArrayList<>(membership.staying());
         members.addAll(membership.leaving());
+        var downgrade = new Downgrade(context, draft, membership);
         if (changes) {
             var change = new MemberChanges(context, draft, etcd.change(), withLost(members));
             unseen.ifPresent(change::seen);
             membership.lost().forEach(member -> change.leave(member, List.copyOf(healthy)));
+            healthy.addAll(
+                    downgrade.cancel(
+                            Stream.concat(healthy.stream(), change.last().stream()).toList()));
             // not earlier: it may be one that has its vote still, and an empty disk's
             // configuration would have it vote without what it knew
             var coming = coming();
@@ -86,6 +90,7 @@ final class Established {
             draft.reached(Milestone.MEMBERS_JOINED, coming.isEmpty() ? List.of() : change.last());
             members = new ArrayList<>(change.members());
         }
+        healthy.addAll(downgrade.enable(healthy));
         var downtime = downtime(members.size());
         for (MemberWork member : restarting) {
             if (member.service().restartsForUpgrade()) {

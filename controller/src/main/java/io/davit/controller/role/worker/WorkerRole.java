@@ -35,6 +35,7 @@ import io.davit.controller.role.NodeLabelsConfig;
 import io.davit.controller.role.Observers;
 import io.davit.controller.role.RegistriesConfig;
 import io.davit.controller.spec.Role;
+import io.davit.controller.spec.UpgradeSettings;
 import io.davit.controller.spec.UpgradeStage;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -60,8 +61,7 @@ public final class WorkerRole implements RolePlanner {
 
     static final String ROLE = "worker";
 
-    /** K3s' own advice for joining agents. */
-    static final int BATCH = 50;
+    static final int BATCH = UpgradeSettings.MOST_TOGETHER;
 
     static final String UNIT = "k3s-agent";
     private static final SlotPlace CONFIG = SlotPlace.open("worker.config", "0600", "root", "root");
