@@ -512,7 +512,12 @@ class UpgradeTest {
 
         assertThat(step(plan, "e1/etcd/downgrade-enable").dependsOn()).contains("e1/etcd/snapshot");
         assertThat(ids(plan))
-                .containsSubsequence("e1/etcd/downgrade-enable", "e1/etcd/artifact.etcd");
+                .containsSubsequence(
+                        "e1/etcd/downgrade-enable",
+                        "e1/etcd/artifact.etcd",
+                        "e1/etcd/await",
+                        "e2/etcd/downgrade-end",
+                        "e2/etcd/artifact.etcd");
         assertThat(plan.outline().getLast())
                 .contains("3.6.14 again and apply, and nothing is lost");
     }
@@ -552,7 +557,7 @@ class UpgradeTest {
     void aDowngradeIsCancelledForWhoJoinsOnItsWay() {
         var bench = downgrading();
         var plan = bench.plan();
-        assertThat(bench.run(plan, ids(plan).indexOf("e2/etcd/artifact.etcd"))).isEmpty();
+        assertThat(bench.run(plan, ids(plan).indexOf("e2/etcd/downgrade-end"))).isEmpty();
 
         write(bench, file(NEW, "3.5.33").replaceAll("(w[12], .*)worker", "$1etcd, worker"));
 

@@ -189,10 +189,7 @@ final class ArtifactContent {
         }
         AtomicFiles.syncDirectory(files.resolve(fresh));
         files.rename(fresh, directory);
-        if (!(artifact.form() instanceof Artifact.Archive)) {
-            files.noteDigest(
-                    directory + "/" + files.list(directory).getFirst(), ensure.getSha256());
-        }
+
         Files.deleteIfExists(part);
     }
 

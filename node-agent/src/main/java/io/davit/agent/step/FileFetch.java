@@ -1,6 +1,6 @@
 package io.davit.agent.step;
 
-import io.davit.common.Digests;
+import io.davit.agent.system.FileDigest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -94,7 +94,7 @@ public final class FileFetch {
             }
         }
         patience.progress("verifying what was fetched");
-        String actual = Digests.sha256Hex(part);
+        String actual = FileDigest.of(part);
         if (!actual.equals(sha256)) {
             Files.delete(part);
             return new Wrong(actual);

@@ -4,8 +4,8 @@ import io.davit.agent.health.Etcd;
 import io.davit.agent.observe.ReadOnlyHost;
 import io.davit.agent.profile.Blob;
 import io.davit.agent.profile.Profile;
+import io.davit.agent.system.FileDigest;
 import io.davit.agent.system.HostSystem;
-import io.davit.common.Digests;
 import io.davit.common.Names;
 import io.davit.proto.agent.v1.BlobHead;
 import io.davit.proto.agent.v1.EtcdSnapshot;
@@ -97,7 +97,7 @@ final class StoreBlobKind implements StepKind {
                         .setAttempt(step.getAttempt())
                         .setName(name)
                         .setSizeBytes(size)
-                        .setSha256(Digests.sha256Hex(file))
+                        .setSha256(FileDigest.of(file))
                         .setEtcdSnapshot(saved)
                         .build(),
                 file,

@@ -1,7 +1,6 @@
 package io.davit.agent.system;
 
 import io.davit.common.AtomicFiles;
-import io.davit.common.Digests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -127,15 +126,10 @@ public final class HostFiles implements FileView {
         }
         Known known = digests.get(path);
         if (known == null || !known.stamp().equals(status.get().stamp())) {
-            known = new Known(status.get().stamp(), Digests.sha256Hex(resolve(path)));
+            known = new Known(status.get().stamp(), FileDigest.of(resolve(path)));
             digests.put(path, known);
         }
         return Optional.of(known.digest());
-    }
-
-    /** Spares the reading of a file that was verified a moment ago, until it changes. */
-    public void noteDigest(String path, String sha256) throws IOException {
-        status(path).ifPresent(it -> digests.put(path, new Known(it.stamp(), sha256)));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.davit.agent.upgrade;
 
 import io.davit.agent.step.BoundedStream;
 import io.davit.agent.step.TarEntries;
+import io.davit.agent.system.FileDigest;
 import io.davit.common.AtomicFiles;
 import io.davit.common.DavitVersion;
 import io.davit.common.Digests;
@@ -188,7 +189,7 @@ final class BuildReader {
                                     .toList());
         }
         for (var file : wanted.entrySet()) {
-            if (!Digests.sha256Hex(tree.resolve(file.getKey())).equals(file.getValue())) {
+            if (!FileDigest.of(tree.resolve(file.getKey())).equals(file.getValue())) {
                 throw new IOException(
                         "its %s is not that of its SHA256SUMS".formatted(file.getKey()));
             }

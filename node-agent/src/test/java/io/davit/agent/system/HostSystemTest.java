@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real seams, as far as any machine has them. */
 final class HostSystemTest {
@@ -42,16 +44,13 @@ final class HostSystemTest {
                 .containsExactlyInAnyOrder("PATH", "LC_ALL", "HOME", "KUBECONFIG");
     }
 
-    @Test
-    void aVerifiedFileIsNotReadAgainUntilItChanges() throws Exception {
-        var files = files();
-        Path program = Files.writeString(directory.resolve("k3s"), "whole");
+    @ParameterizedTest
+    @ValueSource(strings = {"/usr/bin/openssl", "/bin/false", "/bin/echo", "/nowhere"})
+    void aLargeFileHasItsDigestWhateverOpensslIsThere(String openssl) throws Exception {
+        byte[] content = new byte[FileDigest.LARGE];
 
-        files.noteDigest("/k3s", "as verified");
-        assertThat(files.digest("/k3s")).contains("as verified");
-
-        Files.writeString(program, "cut");
-        assertThat(files.digest("/k3s")).contains(Digests.sha256Hex("cut"));
+        assertThat(FileDigest.of(Files.write(directory.resolve("k3s"), content), openssl))
+                .isEqualTo(Digests.sha256Hex(content));
     }
 
     @Test

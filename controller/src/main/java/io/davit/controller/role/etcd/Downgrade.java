@@ -25,13 +25,15 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>A downgrade is enabled after the snapshot, unless a member still runs the older version.
- *   <li>It is cancelled when it is wanted no more: it would keep the data in the older form.
- *   <li>And before anybody joins, who would end with {@code incompatible with current running
- *       cluster} (tried with 3.6.14 and 3.7.4). A member that has gone back keeps the older form
- *       then.
+ *   <li>It is cancelled as soon as one member has gone back, which holds the data in the older form
+ *       just as well. While it is enabled nobody can join ({@code incompatible with current running
+ *       cluster}; tried with 3.6.14 and 3.7.4), and members of 3.5 do not tell of it.
+ *   <li>So is one that is wanted no more.
  * </ol>
  */
 final class Downgrade {
+
+    private static final RunAction CANCEL = new RunAction("downgrade-cancel", Map.of());
 
     private final PlanContext context;
     private final PlanBuilder draft;
@@ -59,11 +61,18 @@ final class Downgrade {
      */
     List<String> cancel(List<String> healthy) {
         String enabled = context.etcd().downgradeTo();
-        boolean goesOn = enabled.equals(wanted.line());
-        if (enabled.isEmpty() || !canTell() || goesOn && membership.coming().isEmpty()) {
+        if (enabled.isEmpty() || !canTell()) {
             return List.of();
         }
-        if (goesOn && nobodyHasGoneBack()) {
+        if (!enabled.equals(wanted.line()) || !nobodyHasGoneBack()) {
+            return tell(
+                    newest(),
+                    "downgrade-cancel",
+                    CANCEL,
+                    new Reason(Why.DIFFERS, "a downgrade to " + enabled + " is enabled"),
+                    healthy);
+        }
+        if (!membership.coming().isEmpty()) {
             String names =
                     membership.coming().stream()
                             .map(Member::host)
@@ -74,12 +83,7 @@ final class Downgrade {
                             "take the role etcd from %s, apply, and give it back then"
                                     .formatted(names)));
         }
-        return tell(
-                new RunAction("downgrade-cancel", Map.of()),
-                goesOn
-                        ? new Reason(Why.ORDER, "nobody can join during a downgrade")
-                        : new Reason(Why.DIFFERS, "a downgrade to " + enabled + " is enabled"),
-                healthy);
+        return List.of();
     }
 
     /**
@@ -87,15 +91,42 @@ final class Downgrade {
      * @return ids that restarts have to wait for
      */
     List<String> enable(List<String> healthy) {
-        if (!canTell() || !nobodyHasGoneBack() || !running.lastKey().goesBackTo(wanted)) {
+        if (!begins()) {
             return List.of();
         }
         var after = new ArrayList<>(healthy);
         after.addAll(draft.after(Milestone.MAY_UPGRADE));
         return tell(
+                newest(),
+                "downgrade-enable",
                 new RunAction("downgrade-enable", Map.of("to", wanted.line())),
                 new Reason(Why.ORDER, "the data get the form of " + wanted.line()),
                 after);
+    }
+
+    /**
+     * @param waiting members whose turn is still to come
+     * @param healthy ids of the steps by which the first has gone back
+     * @return ids that further restarts have to wait for
+     */
+    List<String> end(List<MemberWork> waiting, List<String> healthy) {
+        var versions = new RunningVersions(context);
+        return waiting.stream()
+                .map(it -> context.host(it.member().host()))
+                .filter(host -> begins() && versions.etcd(host).isPresent())
+                .findFirst()
+                .map(host ->
+                        tell(
+                                host,
+                                "downgrade-end",
+                                CANCEL,
+                                new Reason(Why.ORDER, "a member holds the older form now"),
+                                healthy))
+                .orElse(List.of());
+    }
+
+    private boolean begins() {
+        return canTell() && nobodyHasGoneBack() && running.lastKey().goesBackTo(wanted);
     }
 
     /** What ran before a restore says nothing of its data. */
@@ -109,10 +140,14 @@ final class Downgrade {
         return running.firstKey().minor() > wanted.minor();
     }
 
-    /** By the newest: an older etcdctl does not know of downgrades. */
-    private List<String> tell(RunAction action, Reason reason, List<String> after) {
-        var teller = running.lastEntry().getValue();
-        String id = teller.name() + "/etcd/" + action.action();
+    /** Who tells etcd: an older etcdctl does not know of downgrades. */
+    private BoundHost newest() {
+        return running.lastEntry().getValue();
+    }
+
+    private List<String> tell(
+            BoundHost teller, String what, RunAction action, Reason reason, List<String> after) {
+        String id = teller.name() + "/etcd/" + what;
         draft.add(
                 Step.of(id, action, reason, Deadlines.HEALTHY)
                         .on(teller, MemberWork.ROLE)

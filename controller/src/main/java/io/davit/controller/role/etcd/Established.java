@@ -100,6 +100,9 @@ final class Established {
                         TurnGate.window(context, draft, member.member().host() + ".etcd", before));
             }
             serve(member, downtime, List.copyOf(healthy)).ifPresent(healthy::add);
+            if (member.equals(restarting.getFirst())) {
+                healthy.addAll(downgrade.end(restarting.subList(1, restarting.size()), healthy));
+            }
         }
         draft.reached(Milestone.ETCD_SETTLED, healthy);
         draft.reached(Milestone.ETCD_DONE, List.of());
