@@ -368,6 +368,7 @@ final class SimulatedEtcd {
             lost.add(member.peerUrl);
         }
         members.remove(member);
+        settleForm();
         return new StepOutcome.Changed("removed " + member.peerUrl);
     }
 
