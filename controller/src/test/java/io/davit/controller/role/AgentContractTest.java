@@ -92,6 +92,7 @@ class AgentContractTest {
         aSnapshotComesBack();
         hostsBootAnew();
         anotherVersionComes();
+        etcdGoesBack();
 
         assertThat(agent.unseen())
                 .as("what the agents have and no plan uses; WatchedTest holds what is watched")
@@ -159,6 +160,13 @@ class AgentContractTest {
         bench.accept(Specs.read(more).withGeneration(2));
         settles(bench);
         bench.accept(without(bench.spec, "e3"));
+        settles(bench);
+    }
+
+    private void etcdGoesBack() {
+        var bench = new Bench(Specs.withVersions(Specs.ha(), "v1.34.1+k3s1", "3.6.14"), 1);
+        settles(bench);
+        bench.accept(Specs.withVersions(bench.spec, "v1.34.1+k3s1", "3.5.33"));
         settles(bench);
     }
 
