@@ -40,6 +40,7 @@ record ClusterChange(
         var answer = call.ask("", List.of());
         if (answer.hasNeedsApproval()) {
             Plan plan = answer.getNeedsApproval();
+            Confirmation.tell(out, plan);
             if (!approved && !Confirmation.ofChange(out, plan, word, option)) {
                 return ExitCode.FAILED;
             }

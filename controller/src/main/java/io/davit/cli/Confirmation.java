@@ -14,6 +14,14 @@ final class Confirmation {
 
     private Confirmation() {}
 
+    /** Prints what is to be known also by somebody who is not asked. */
+    static void tell(Output out, Plan plan) {
+        String notices = PlanText.notices(plan);
+        if (!notices.isEmpty() && !out.json()) {
+            out.line(notices + "\n");
+        }
+    }
+
     /**
      * Whether a change may begin by which hosts go, or something may break.
      *

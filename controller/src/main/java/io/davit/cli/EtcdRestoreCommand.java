@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {
             "  davit etcd restore 20261123-160501-k7qm",
-            "  davit etcd restore 20261123-160501-k7qm --yes --replace e1 --replace s1"
+            "  davit etcd restore 20261123-160501-k7qm --yes --replace e1 --replace e2=192.0.2.22"
         })
 final class EtcdRestoreCommand implements Callable<Integer> {
 
@@ -35,10 +35,10 @@ final class EtcdRestoreCommand implements Callable<Integer> {
 
     @Option(
             names = "--replace",
-            paramLabel = "HOST",
+            paramLabel = "HOST[=ADDRESS]",
             description =
-                    "The machine of this host is gone for good, and another one has its address: it"
-                            + " takes the place. May be given more than once.")
+                    "The machine of this host is gone for good, and another one has its address, or"
+                            + " this one: it takes the place. May be given more than once.")
     private List<String> replace = new ArrayList<>();
 
     @Option(
@@ -78,7 +78,9 @@ final class EtcdRestoreCommand implements Callable<Integer> {
         var answer = ask(controller, "");
         if (answer.hasNeedsApproval()) {
             Plan plan = answer.getNeedsApproval();
-            if (!yes && !isApproved(out, plan)) {
+            if (yes) {
+                Confirmation.tell(out, plan);
+            } else if (!isApproved(out, plan)) {
                 return ExitCode.FAILED;
             }
             answer = ask(controller, plan.getDigest());

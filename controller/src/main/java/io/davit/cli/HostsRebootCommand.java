@@ -85,7 +85,9 @@ final class HostsRebootCommand implements Callable<Integer> {
         var answer = ask(controller, request, "");
         if (answer.hasNeedsApproval()) {
             Plan plan = answer.getNeedsApproval();
-            if (!yes && !isApproved(out, plan)) {
+            if (yes) {
+                Confirmation.tell(out, plan);
+            } else if (!isApproved(out, plan)) {
                 return ExitCode.FAILED;
             }
             answer = ask(controller, request, plan.getDigest());

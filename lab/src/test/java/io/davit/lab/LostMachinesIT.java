@@ -27,9 +27,17 @@ class LostMachinesIT {
                             .getFirst();
 
             for (String host : List.of("s1", holder, "e3", "w1")) {
-                dies(cluster, host);
+                dies(cluster, host, host.equals(holder));
                 try (var client = Bystander.ofApi(cluster)) {
-                    cluster.davit("replace", host, "-f", cluster.spec().toString(), "--yes").ok();
+                    assertThat(
+                                    cluster.davit(
+                                                    "replace",
+                                                    host,
+                                                    "-f",
+                                                    cluster.spec().toString(),
+                                                    "--yes")
+                                            .ok())
+                            .contains("New bindings", "it still knows");
                     client.noticedNothing(host + " is replaced");
                 }
                 assertThat(cluster.apply(cluster.spec()).out()).contains("Nothing to do");
@@ -41,12 +49,14 @@ class LostMachinesIT {
     }
 
     /**
-     * And an empty one is at its address. What was under way to it fails with it; that is printed.
+     * And an empty one is at its address. No new connection fails unless the virtual IP moves. What
+     * had reached the machine ends with it: the client asks one thing at a time.
      */
-    private static void dies(ExampleCluster cluster, String host) throws Exception {
+    private static void dies(ExampleCluster cluster, String host, boolean holder) throws Exception {
         try (var client = Bystander.ofApi(cluster)) {
             await().until(() -> cluster.kubectl("get", "configmap", "notices").exitCode() == 0);
             cluster.lab.lab("kill", host).ok();
+            double dead = System.currentTimeMillis() / 1e3;
             cluster.lab.lab("reset", host).ok();
             cluster.lab.tool("lab/stage", "agents", host).ok();
             await().atMost(Duration.ofMinutes(2))
@@ -54,6 +64,12 @@ class LostMachinesIT {
                     .until(() -> cluster.plan(cluster.spec(), "--replace", host).exitCode() == 2);
             JsonNode noticed = client.noticed(host + " dies");
             noticed.path("failures").forEach(System.out::println);
+            if (!holder) {
+                assertThat(noticed.path("failures"))
+                        .as("it was dead at %.3f", dead)
+                        .hasSizeLessThanOrEqualTo(1)
+                        .allMatch(it -> Double.parseDouble(it.asString().split(" ", 2)[0]) < dead);
+            }
             assertThat(noticed.path("lost")).as(noticed.toString()).isEmpty();
         }
     }

@@ -242,7 +242,14 @@ class MembersIT {
 
     @Test
     @Order(7)
-    void threeBecomeOneThatWasNotTheFirst() throws Exception {
+    void threeBecomeOneThatWasNotTheFirstWhileItsAgentIsKilled() throws Exception {
+        var kill =
+                kills(
+                        "e5",
+                        "e1/etcd/member-remove",
+                        "e5",
+                        "kill -9 $(systemctl show -P MainPID davit-agent)");
         whileSomebodyWrites("3 → 1", List.of("e5"), () -> follows("e5"));
+        assertThat(kill.join(Duration.ofSeconds(10))).isTrue();
     }
 }

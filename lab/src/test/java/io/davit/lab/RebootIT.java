@@ -140,7 +140,7 @@ class RebootIT {
         assertThat(boots()).isEqualTo(before);
     }
 
-    /** While the virtual IP moves, to another load balancer and back, a request may fail. */
+    /** A request that is under way as the virtual IP moves ends there; it moves once. */
     @Test
     @Order(3)
     void tenHostsBootAnewAndTheApiServesMeanwhile() throws Exception {
@@ -151,7 +151,7 @@ class RebootIT {
             JsonNode noticed = client.noticed("reboot of ten hosts");
             assertThat(noticed.path("failures").size())
                     .as(noticed.toString())
-                    .isLessThanOrEqualTo(20);
+                    .isLessThanOrEqualTo(1);
             assertThat(noticed.path("lost")).as(noticed.toString()).isEmpty();
         }
         allAreWell(before, TEN.hosts());

@@ -28,13 +28,22 @@ import tools.jackson.databind.ObjectMapper;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RestoreIT {
 
+    private static final Example WITH_SPARES =
+            new Example(
+                    Example.SMALL.file(),
+                    "small",
+                    List.of("e1", "e2", "e3", "s1", "w1", "w2", "x1", "x2"));
+
     private ExampleCluster cluster;
+    private Path file;
     private String snapshot = "";
+    private List<String> members = ExampleCluster.ETCD;
 
     @BeforeAll
     void bringUp() throws Exception {
-        cluster = ExampleCluster.registered("it-restore", Example.SMALL);
-        var apply = cluster.apply(cluster.spec());
+        cluster = ExampleCluster.registered("it-restore", WITH_SPARES);
+        file = cluster.spec();
+        var apply = cluster.apply(file);
         assertThat(apply.exitCode()).as(apply.toString()).isZero();
         write("before");
         fill(Integer.getInteger("davit.test.megabytes", 0));
@@ -72,9 +81,9 @@ class RestoreIT {
     }
 
     private void write(String name) throws IOException {
-        Path file = cluster.spec().resolveSibling(name + ".yaml");
+        Path object = file.resolveSibling(name + ".yaml");
         Files.writeString(
-                file,
+                object,
                 """
                 apiVersion: v1
                 kind: ConfigMap
@@ -82,7 +91,7 @@ class RestoreIT {
                 data: {a: b}
                 """
                         .formatted(name));
-        cluster.kubectl("create", "--validate=false", "-f", file.toString()).ok();
+        cluster.kubectl("create", "--validate=false", "-f", object.toString()).ok();
     }
 
     private List<String> written() throws IOException {
@@ -103,12 +112,12 @@ class RestoreIT {
         assertThat(restored.exitCode()).as(restored.toString()).isZero();
         assertThat(written()).containsExactly("before");
         assertThat(cluster.ready("kubernetes.io/hostname")).contains("s1", "w1", "w2");
-        for (String host : ExampleCluster.ETCD) {
+        for (String host : members) {
             assertThat(cluster.lab.sh(host, "ls -A /var/lib/davit/agent/blobs 2>/dev/null").out())
                     .as("left on " + host)
                     .isEmpty();
         }
-        var again = cluster.apply(cluster.spec());
+        var again = cluster.apply(file);
         assertThat(again.out()).as(again.toString()).contains("Nothing to do");
     }
 
@@ -161,7 +170,23 @@ class RestoreIT {
                                         .lines()
                                         .filter(it -> it.contains("unassigned"))
                                         .count()
-                                == hosts.size());
+                                == WITH_SPARES.hosts().size());
         comesBack("on fresh machines", replaced.toArray(String[]::new));
+    }
+
+    @Test
+    @Order(4)
+    void mostMembersAreLostAndSpareMachinesHaveOtherAddresses() throws Exception {
+        write("last");
+        cluster.lab.lab("kill", "e2").ok();
+        cluster.lab.lab("kill", "e3").ok();
+        await().atMost(Duration.ofMinutes(2))
+                .until(() -> cluster.plan(file).toString().contains("--replace e2 --replace e3"));
+        Files.writeString(
+                file, Files.readString(file).replace("0.12,", "0.17,").replace("0.13,", "0.18,"));
+        members = List.of("e1", "x1", "x2");
+
+        comesBack(
+                "on spare machines", "--replace", "e2=198.18.0.17", "--replace", "e3=198.18.0.18");
     }
 }

@@ -51,8 +51,7 @@ public final class PlanText {
                         text.append("\naway, so nothing is known of it now: ")
                                 .append(host)
                                 .append('\n'));
-        plan.getWarningsList()
-                .forEach(warning -> text.append("\nwarning: ").append(warning).append('\n'));
+        warnings(plan, text);
         if (plan.getConcernsCount() > 0) {
             text.append('\n').append(concerns(plan));
         }
@@ -63,6 +62,21 @@ public final class PlanText {
             text.append('\n').append(summary(plan)).append('\n');
         }
         return text.toString();
+    }
+
+    /**
+     * Which machines get what the cluster knows, and all warnings; empty where there is neither.
+     */
+    public static String notices(Plan plan) {
+        var text = new StringBuilder();
+        bindings(plan, text);
+        warnings(plan, text);
+        return text.toString().strip();
+    }
+
+    private static void warnings(Plan plan, StringBuilder text) {
+        plan.getWarningsList()
+                .forEach(warning -> text.append("\nwarning: ").append(warning).append('\n'));
     }
 
     private static void versions(Plan plan, StringBuilder text) {

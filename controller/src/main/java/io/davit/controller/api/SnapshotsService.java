@@ -27,7 +27,9 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -149,7 +151,11 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
                             new Request.Restore(
                                     clusterOf(request.getName()),
                                     request.getName(),
-                                    names(request.getReplaceList()),
+                                    names(
+                                            request.getReplaceList().stream()
+                                                    .map(it -> it.split("=", 2)[0])
+                                                    .toList()),
+                                    addresses(request.getReplaceList()),
                                     names(request.getOffList()),
                                     request.getWithVersions()
                                             ? Optional.of(versionsOf(request.getName()))
@@ -201,6 +207,26 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
                             "docs/etcd-snapshots.md says how it is restored by hand");
         }
         return cluster;
+    }
+
+    /**
+     * Of those that are given as HOST=ADDRESS. They go into the cluster's file, and are judged
+     * there.
+     */
+    private static Map<String, String> addresses(List<String> replaced) {
+        var addresses = new HashMap<String, String>();
+        for (String given : replaced) {
+            String[] parts = given.split("=", 2);
+            if (parts.length == 2
+                    && (!parts[1].matches("[0-9.]{7,15}")
+                            || addresses.put(parts[0], parts[1]) != null)) {
+                throw Answers.refusal(
+                        Status.INVALID_ARGUMENT,
+                        "cannot take \"%s\": a host has one IPv4 address, as in e1=192.0.2.21"
+                                .formatted(Names.printable(given)));
+            }
+        }
+        return addresses;
     }
 
     private static Set<String> names(List<String> given) {

@@ -18,12 +18,14 @@ import io.davit.controller.plan.Bindings;
 import io.davit.controller.plan.ClusterRecord;
 import io.davit.controller.spec.ClusterSpec.HostSpec;
 import io.davit.controller.spec.ClusterSpec.PoolSpec;
+import io.davit.controller.spec.Role;
 import io.davit.controller.spec.ValidSpec;
 import io.davit.controller.store.Records;
 import io.davit.controller.store.Table;
 import io.davit.controller.store.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -181,6 +183,8 @@ public final class Acceptance {
                         return against.get();
                     }
                     var replaced = replaced(transaction, cluster, bindings);
+                    replaced.keySet()
+                            .forEach(name -> oweRotation(transaction, seen.orElseThrow(), name));
                     replaced.forEach((name, host) ->
                             Retirement.begin(
                                     transaction,
@@ -284,6 +288,16 @@ public final class Acceptance {
                 transaction,
                 cluster,
                 hosts.filter(host -> !isEvicted(transaction, host)).collect(Collectors.toSet()));
+    }
+
+    /** Where the machine that loses this place was evicted, and knows anything. */
+    private static void oweRotation(Transaction transaction, AcceptedCluster before, String name) {
+        HostId machine = before.bindings().host(name).orElseThrow();
+        var roles = before.bindings().roles().getOrDefault(name, List.of());
+        boolean server = roles.contains(Role.CONTROL_PLANE) || roles.contains(Role.ETCD);
+        if (isEvicted(transaction, machine) && (server || roles.contains(Role.WORKER))) {
+            ClusterMaterial.owe(transaction, before.record().cluster(), machine, server);
+        }
     }
 
     private static boolean isEvicted(Transaction transaction, HostId host) {

@@ -4,6 +4,7 @@ import io.davit.common.HostId;
 import io.davit.controller.audit.Actor;
 import io.davit.controller.audit.Change;
 import io.davit.controller.audit.Changes;
+import io.davit.controller.clusterpki.ClusterMaterial;
 import io.davit.controller.enroll.HostBinding;
 import io.davit.controller.enroll.PoolMember;
 import io.davit.controller.enroll.Pools;
@@ -14,6 +15,8 @@ import io.davit.controller.plan.AgentWork.Disposal;
 import io.davit.controller.plan.Bindings;
 import io.davit.controller.plan.ClusterRecord;
 import io.davit.controller.plan.ControllerWork.Parting;
+import io.davit.controller.plan.FirstServer;
+import io.davit.controller.plan.LeastVersions;
 import io.davit.controller.spec.ClusterSpec.HostSpec;
 import io.davit.controller.spec.Problem;
 import io.davit.controller.spec.ReadSpec;
@@ -284,5 +287,19 @@ public final class AcceptedClusters implements ClusterStore {
 
     private ReadSpec read(String cluster, String yaml) {
         return specs.read(yaml, VersionDocuments.accepted(records, cluster));
+    }
+
+    /** The credentials that it is to get because evicted machines were replaced, once it is up. */
+    LeastVersions owedVersions(ClusterRecord record) {
+        return record.firstServer() instanceof FirstServer.Started
+                ? ClusterMaterial.owed(records, record.cluster())
+                : LeastVersions.ANY;
+    }
+
+    /** The texts of all files that were accepted for it, the newest first. */
+    List<String> specHistory(String cluster) {
+        return records.below(ClusterDocument.SPECS, cluster).reversed().stream()
+                .map(row -> row.value().specYaml())
+                .toList();
     }
 }

@@ -249,7 +249,8 @@ public final class ClusterLifecycle {
             // With the version that counts now: a plan that is made again later wants the same one.
             case Request.Apply apply when apply.rotateCredentials() ->
                     apply.approval().with(planner.versionsAfter(wanted.record(), wanted.name()));
-            case Request.Apply apply -> apply.approval();
+            case Request.Apply apply ->
+                    apply.approval().with(clusters.owedVersions(wanted.record()));
             case Request.TakeDown down -> Approval.toTakeDown(down.data(), down.unreachable());
             case Request.RemoveHosts remove ->
                     Approval.toRemove(
@@ -268,6 +269,12 @@ public final class ClusterLifecycle {
                             planner.boots(wanted.accepted(), reboot.hosts()),
                             reboot.allowDowntime(),
                             reboot.forceDrain());
+            case Request.TakeSnapshot _ when wanted.record().restoreIsUnderWay() ->
+                    throw refused(
+                            Blocker.of(
+                                    "a restore is under way, and nobody knows which token opens the"
+                                            + " data",
+                                    "bring it to its end first: davit apply"));
             case Request.TakeSnapshot _ ->
                     switch (snapshots.choose(wanted.accepted())) {
                         case SnapshotSource.Chosen(var host, _) ->

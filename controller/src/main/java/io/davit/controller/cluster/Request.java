@@ -4,6 +4,7 @@ import io.davit.common.HostId;
 import io.davit.controller.plan.AgentWork.Disposal;
 import io.davit.controller.plan.Approval;
 import io.davit.controller.release.Versions;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -119,6 +120,7 @@ public sealed interface Request {
      *
      * @param snapshot its name
      * @param replaced as for an apply
+     * @param addresses by name, of those among them whose new machines have other ones
      * @param off names of control-plane hosts that are away and switched off, as a person says
      * @param versions of k3s and etcd that it gets; empty: those that it has
      * @param planDigest the plan that a person has approved; empty: none yet
@@ -127,12 +129,14 @@ public sealed interface Request {
             String cluster,
             String snapshot,
             Set<String> replaced,
+            Map<String, String> addresses,
             Set<String> off,
             Optional<Versions> versions,
             String planDigest)
             implements Request {
         public Restore {
             replaced = Set.copyOf(replaced);
+            addresses = Map.copyOf(addresses);
             off = Set.copyOf(off);
         }
 

@@ -35,6 +35,9 @@ public final class SnapshotSchedule implements AutoCloseable {
     /** When one was asked for; only the task's thread uses it. */
     private final Map<String, Instant> tried = new HashMap<>();
 
+    /** Since when a cluster that was made for an imported snapshot is seen without its data. */
+    private final Map<String, Instant> empty = new HashMap<>();
+
     public SnapshotSchedule(
             ClusterLifecycle lifecycle,
             AcceptedClusters clusters,
@@ -75,6 +78,11 @@ public final class SnapshotSchedule implements AutoCloseable {
         }
         Instant now = clock.instant();
         Instant last = snapshots.last(name).map(Snapshots.Last::takenAt).orElse(Instant.MIN);
+        if (last.equals(Instant.MIN)
+                && cluster.record().restored().times() == 0
+                && !snapshots.of(name).isEmpty()) {
+            last = empty.computeIfAbsent(name, _ -> now); // else its newest would have nothing
+        }
         Instant before = tried.getOrDefault(name, Instant.MIN);
         return isOver(last, every.get(), now) && isOver(before, AGAIN, now);
     }

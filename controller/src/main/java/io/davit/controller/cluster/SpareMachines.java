@@ -147,8 +147,11 @@ public final class SpareMachines implements AutoCloseable {
             return Optional.of("more than a third of the cluster's hosts are away");
         }
         return operations
-                .newest(cluster.spec().cluster().name())
-                .filter(it -> !it.operator().equals(Actor.controller().name()))
+                .newest(
+                        cluster.spec().cluster().name(),
+                        it ->
+                                !it.operator().equals(Actor.controller().name())
+                                        && it.approval().snapshot().isEmpty())
                 .filter(it -> it.state() != OperationState.DONE)
                 .filter(it -> it.state() != OperationState.INCOMPLETE) // it waits for such a host
                 .map(it -> "operation %s has not come to its end".formatted(it.id()));

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -161,10 +162,16 @@ public final class StoredOperations implements OperationStore {
 
     /** The one that was at work on a cluster last, or is; empty where that was long ago. */
     public Optional<OperationRecord> newest(String cluster) {
+        return newest(cluster, _ -> true);
+    }
+
+    /** The same among some. */
+    Optional<OperationRecord> newest(String cluster, Predicate<OperationRecord> among) {
         return Stream.concat(
                         records.newest(OPERATIONS, RECENT).stream().map(Row::value),
                         Optional.ofNullable(lastSaved.get(cluster)).flatMap(this::find).stream())
                 .filter(operation -> operation.cluster().equals(cluster))
+                .filter(among)
                 .max(
                         Comparator.comparing(OperationRecord::lastAtWork)
                                 .thenComparing(OperationRecord::startedAt));

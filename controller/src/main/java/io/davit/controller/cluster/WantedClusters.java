@@ -12,6 +12,7 @@ import io.davit.controller.spec.ClusterSpec;
 import io.davit.controller.spec.OtherClusters;
 import io.davit.controller.spec.PoolMembers;
 import io.davit.controller.spec.Problem;
+import io.davit.controller.spec.ReadSpec;
 import io.davit.controller.spec.SpecComparison;
 import io.davit.controller.spec.SpecReader;
 import io.davit.controller.spec.SpecText;
@@ -19,6 +20,7 @@ import io.davit.controller.spec.ValidSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -48,12 +50,7 @@ public final class WantedClusters {
             case Request.StepIn stepIn -> read(actor, stepIn).replacing(Set.of(stepIn.host()));
             case Request.RemoveHosts remove ->
                     Wanted.asAccepted(clusters.load(remove.cluster()).leaving(remove.hosts()));
-            case Request.Restore restore ->
-                    (restore.versions().isPresent()
-                                    ? withVersions(
-                                            actor, restore.cluster(), restore.versions().get())
-                                    : asAccepted(restore.cluster()))
-                            .replacing(restore.replaced());
+            case Request.Restore restore -> read(actor, restore).replacing(restore.replaced());
             case Request.TakeDown(var cluster, _, _, _) -> asAccepted(cluster);
             case Request.JoinPool(var cluster, _) -> asAccepted(cluster);
             case Request.Reboot(var cluster, _, _, _, _) -> asAccepted(cluster);
@@ -109,19 +106,16 @@ public final class WantedClusters {
                 files.subList(1, files.size()));
     }
 
-    /** The accepted file with other versions; as accepted, where it has them. */
-    private Wanted withVersions(Actor actor, String cluster, Versions wanted)
-            throws AnsweredException {
-        var accepted = clusters.load(cluster);
-        if (ValidSpec.versions(accepted.spec().cluster()).equals(wanted)) {
+    /** The accepted file with other versions and addresses; as accepted, where it has them. */
+    private Wanted read(Actor actor, Request.Restore restore) throws AnsweredException {
+        var accepted = clusters.load(restore.cluster());
+        var now = ValidSpec.versions(accepted.spec().cluster());
+        var wanted = restore.versions().orElse(now);
+        if (now.equals(wanted) && restore.addresses().isEmpty()) {
             return Wanted.asAccepted(accepted);
         }
-        byte[] yaml = clusters.specYaml(cluster).orElseThrow().getBytes(StandardCharsets.UTF_8);
-        var file = versions.read(reader, actor, yaml);
-        if (file.spec().isEmpty()) {
-            throw invalid(file.problems());
-        }
-        var next = read(actor, SpecText.withVersions(yaml, file, wanted), Set.of());
+        byte[] yaml = acceptedWith(actor, restore.cluster(), restore.addresses());
+        var next = read(actor, withVersions(actor, yaml, wanted), restore.replaced());
         if (!ValidSpec.versions(next.spec().cluster()).equals(wanted)) {
             throw new AnsweredException(
                     new ClusterLifecycle.Refused(
@@ -140,25 +134,66 @@ public final class WantedClusters {
 
     /** The accepted file, with the spare machine's address. */
     private Wanted read(Actor actor, Request.StepIn stepIn) throws AnsweredException {
-        byte[] yaml =
-                clusters.specYaml(stepIn.cluster()).orElseThrow().getBytes(StandardCharsets.UTF_8);
-        var read = versions.read(reader, actor, yaml);
-        var host = read.spec().flatMap(it -> it.cluster().host(stepIn.host()));
-        if (host.isEmpty()) {
-            throw invalid(read.problems());
-        }
         return read(
                 actor,
-                SpecText.withAddress(yaml, read, host.get(), stepIn.address()),
+                acceptedWith(actor, stepIn.cluster(), Map.of(stepIn.host(), stepIn.address())),
                 Set.of(stepIn.host()));
     }
 
-    private Wanted read(Actor actor, byte[] yaml, Set<String> replaced) throws AnsweredException {
-        var given = versions.read(reader, actor, yaml);
-        if (given.spec().isEmpty()) {
-            throw invalid(given.problems());
+    /**
+     * The text with these versions. Where it has keys that they do not know, the last accepted one
+     * that had them, and the same hosts.
+     */
+    private byte[] withVersions(Actor actor, byte[] yaml, Versions wanted)
+            throws AnsweredException {
+        var read = sound(actor, yaml);
+        byte[] changed = SpecText.withVersions(yaml, read, wanted);
+        if (versions.read(reader, actor, changed).spec().isPresent()) {
+            return changed;
         }
-        String name = given.spec().get().cluster().name();
+        var now = read.spec().orElseThrow().cluster();
+        for (String text : clusters.specHistory(now.name())) {
+            byte[] earlier = text.getBytes(StandardCharsets.UTF_8);
+            if (versions.read(reader, actor, earlier)
+                    .spec()
+                    .map(ValidSpec::cluster)
+                    .filter(it ->
+                            ValidSpec.versions(it).equals(wanted) && it.hosts().equals(now.hosts()))
+                    .isPresent()) {
+                return earlier;
+            }
+        }
+        return changed;
+    }
+
+    /**
+     * The accepted file's text with other addresses of hosts; a name that it lacks, the plan tells.
+     */
+    private byte[] acceptedWith(Actor actor, String cluster, Map<String, String> addresses)
+            throws AnsweredException {
+        byte[] yaml = clusters.specYaml(cluster).orElseThrow().getBytes(StandardCharsets.UTF_8);
+        var read = sound(actor, yaml);
+        // from the end, so that the places of the others stay
+        for (var host : read.spec().orElseThrow().cluster().hosts().reversed()) {
+            String address = addresses.get(host.name());
+            if (address != null) {
+                yaml = SpecText.withAddress(yaml, read, host, address);
+            }
+        }
+        return yaml;
+    }
+
+    private ReadSpec sound(Actor actor, byte[] yaml) throws AnsweredException {
+        var read = versions.read(reader, actor, yaml);
+        if (read.spec().isEmpty()) {
+            throw invalid(read.problems());
+        }
+        return read;
+    }
+
+    private Wanted read(Actor actor, byte[] yaml, Set<String> replaced) throws AnsweredException {
+        var given = sound(actor, yaml);
+        String name = given.spec().orElseThrow().cluster().name();
         Optional<AcceptedCluster> accepted = clusters.find(name);
         var file =
                 WantedFile.of(

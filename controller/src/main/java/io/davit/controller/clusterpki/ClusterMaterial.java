@@ -10,9 +10,11 @@ import io.davit.controller.execute.MaterialSource;
 import io.davit.controller.pki.Authority;
 import io.davit.controller.plan.AgentToken;
 import io.davit.controller.plan.Content;
+import io.davit.controller.plan.LeastVersions;
 import io.davit.controller.plan.Material;
 import io.davit.controller.plan.MaterialNames;
 import io.davit.controller.plan.ServerCredentials;
+import io.davit.controller.store.Reads;
 import io.davit.controller.store.Records;
 import io.davit.controller.store.SealedSecrets;
 import io.davit.controller.store.Transaction;
@@ -180,6 +182,40 @@ public final class ClusterMaterial implements MaterialSource {
     }
 
     /**
+     * An evicted machine loses its place, so that no plan sees it any more: what it knows is still
+     * to change.
+     *
+     * @param server it was one, or a member of etcd
+     */
+    public static void owe(
+            Transaction transaction, String cluster, HostId evicted, boolean server) {
+        if (transaction.find(StoredMaterial.MADE, cluster).isEmpty()) {
+            return;
+        }
+        var owed = owed(transaction, cluster);
+        var token = StoredMaterial.agentToken(transaction, cluster);
+        var servers = StoredMaterial.serverCredentials(transaction, cluster);
+        transaction.put(
+                StoredMaterial.OWED,
+                cluster,
+                new LeastVersions(
+                        token.isWithout(evicted) ? owed.agentToken() : token.version() + 1,
+                        !server || servers.isWithout(evicted)
+                                ? owed.serverCredentials()
+                                : servers.version() + 1));
+    }
+
+    /** The versions that are {@linkplain #owe owed}, and not made yet. */
+    public static LeastVersions owed(Reads reads, String cluster) {
+        var owed = reads.find(StoredMaterial.OWED, cluster).orElse(LeastVersions.ANY);
+        int token = StoredMaterial.agentToken(reads, cluster).version();
+        int servers = StoredMaterial.serverCredentials(reads, cluster).version();
+        return new LeastVersions(
+                owed.agentToken() > token ? owed.agentToken() : 0,
+                owed.serverCredentials() > servers ? owed.serverCredentials() : 0);
+    }
+
+    /**
      * Ends a cluster's material: destroyed, or kept under another name for whoever has its data.
      */
     public void end(Transaction transaction, String cluster, String archived, boolean destroy) {
@@ -188,6 +224,7 @@ public final class ClusterMaterial implements MaterialSource {
             return;
         }
         transaction.remove(StoredMaterial.MADE, cluster);
+        transaction.remove(StoredMaterial.OWED, cluster);
         var token = transaction.find(StoredMaterial.TOKENS, cluster);
         transaction.remove(StoredMaterial.TOKENS, cluster);
         var servers = transaction.find(StoredMaterial.SERVER_CREDENTIALS, cluster);

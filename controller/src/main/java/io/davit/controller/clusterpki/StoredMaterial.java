@@ -6,6 +6,7 @@ import io.davit.common.Secret;
 import io.davit.controller.pki.Authority;
 import io.davit.controller.plan.AgentToken;
 import io.davit.controller.plan.Content;
+import io.davit.controller.plan.LeastVersions;
 import io.davit.controller.plan.MaterialNames;
 import io.davit.controller.plan.ServerCredentials;
 import io.davit.controller.store.Reads;
@@ -33,6 +34,12 @@ record StoredMaterial(Reads reads, SealedSecrets secrets, String cluster, Made m
 
     /** Of clusters that have another agent token than the first. */
     static final Table<AgentToken> TOKENS = new Table<>("k3s-agent-token", AgentToken.class);
+
+    /**
+     * By cluster: the first versions that evicted machines, whose places others took, do not know.
+     */
+    static final Table<LeastVersions> OWED =
+            new Table<>("cluster-credentials-owed", LeastVersions.class);
 
     /** Of clusters that have other server credentials than the first. */
     static final Table<ServerCredentials> SERVER_CREDENTIALS =

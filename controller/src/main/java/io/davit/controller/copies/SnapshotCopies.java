@@ -30,8 +30,9 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>Of each cluster that there is the newest snapshots are wanted there, as many as are kept.
- *   <li>Copies beyond that number go, the oldest first, if they open with the passphrase and are of
- *       this very cluster: whatever else lies there, also under such a name, is nobody's to remove.
+ *   <li>Other copies beyond that number go, the oldest first, if they open with the passphrase and
+ *       are of this very cluster: whatever else lies there, also under such a name, is nobody's to
+ *       remove.
  *   <li>Those that lack are written, the newest first. A cluster whose turn fails holds up no other
  *       one, and is tried again later.
  * </ol>
@@ -128,7 +129,7 @@ public final class SnapshotCopies implements AutoCloseable {
             return;
         }
         var passphrase = Passphrase.read(settings.passphrase());
-        removeOldest(cluster, there, passphrase);
+        removeOldest(cluster, there, wanted, passphrase);
         for (Snapshot next : List.copyOf(lacking)) {
             write(next, passphrase);
             lacking.remove(next);
@@ -169,7 +170,8 @@ public final class SnapshotCopies implements AutoCloseable {
         }
     }
 
-    private void removeOldest(String cluster, SortedSet<String> there, Passphrase passphrase)
+    private void removeOldest(
+            String cluster, SortedSet<String> there, List<Snapshot> wanted, Passphrase passphrase)
             throws IOException {
         if (there.size() <= settings.kept()) {
             return;
@@ -177,7 +179,9 @@ public final class SnapshotCopies implements AutoCloseable {
         int ours = 0;
         for (String snapshot : there) {
             var name = new CopyName(cluster, snapshot);
-            if (isOurs(name, passphrase) && ++ours > settings.kept()) {
+            if (isOurs(name, passphrase)
+                    && ++ours > settings.kept()
+                    && wanted.stream().noneMatch(it -> it.name().equals(snapshot))) {
                 settings.place().remove(name.file());
                 known.remove(name);
                 LOG.info("removed {} from {}: newer ones are there", name.file(), settings.place());

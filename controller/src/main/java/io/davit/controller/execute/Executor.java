@@ -117,7 +117,7 @@ public final class Executor {
             }
             // who joined a pool meanwhile waits for the end of this operation
             var cluster = there.get().knowing(feed.operation().envelope().bindings().keySet());
-            var plan = plan(feed, cluster);
+            var plan = OwedPause.keep(plan(feed, cluster), feed.steps());
             if (returning.await(cluster, plan)) {
                 continue;
             }

@@ -183,7 +183,11 @@ final class RestartGuard {
     private Optional<StepOutcome> forbidsBalancer(
             AcceptedCluster cluster, HostId host, boolean allowDowntime)
             throws InterruptedException {
-        return forbidsLast(cluster, host, Role.LOAD_BALANCER, "haproxy-serving", allowDowntime);
+        var why = forbidsLast(cluster, host, Role.LOAD_BALANCER, "haproxy-serving", allowDowntime);
+        return why.isPresent() || cluster.spec().cluster().endpoint().virtualIp().isEmpty()
+                ? why
+                : forbidsLast(
+                        cluster, host, Role.LOAD_BALANCER, "keepalived-serving", allowDowntime);
     }
 
     private Optional<StepOutcome> forbidsLast(

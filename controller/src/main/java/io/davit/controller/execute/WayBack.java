@@ -22,7 +22,8 @@ public final class WayBack {
     @FunctionalInterface
     public interface Held {
         /**
-         * Name of a cluster's newest one from before these versions; an empty one does not count.
+         * Name of a cluster's newest one from before this k3s, and of this etcd; an empty one does
+         * not count.
          */
         Optional<String> before(
                 String cluster, Optional<K3sVersion> k3s, Optional<EtcdVersion> etcd);
@@ -68,7 +69,7 @@ public final class WayBack {
                                 held.before(
                                         operation.cluster(),
                                         version(k3s).flatMap(K3sVersion::parse),
-                                        version(etcd).flatMap(EtcdVersion::parse)))
+                                        replaced(etcd)))
                         .orElse("SNAPSHOT (from before: davit etcd snapshots)");
         return (k3sAsBefore && goesBack(etcd)
                         ? byFile + "; where a member does not serve, "
@@ -98,11 +99,18 @@ public final class WayBack {
 
     /** Also when all members have had their turns. */
     private static boolean goesBack(List<StepRecord> etcd) {
-        var before = etcd.getFirst().step().reason().replacedVersion().flatMap(EtcdVersion::parse);
+
         return version(etcd)
                 .flatMap(EtcdVersion::parse)
-                .flatMap(now -> before.filter(now::goesBackTo))
+                .flatMap(now -> replaced(etcd).filter(now::goesBackTo))
                 .isPresent();
+    }
+
+    private static Optional<EtcdVersion> replaced(List<StepRecord> etcd) {
+        return etcd.stream()
+                .findFirst()
+                .flatMap(it -> it.step().reason().replacedVersion())
+                .flatMap(EtcdVersion::parse);
     }
 
     private static Optional<String> version(List<StepRecord> placings) {

@@ -77,7 +77,7 @@ public record BoundHost(HostSpec spec, ObservedHost observed) {
      *
      * @param cause what cannot be without it
      */
-    Blocker missed(Role role, String cause) {
+    public Blocker missed(Role role, String cause) {
         return Blocker.of(cause, wayBack()).at(name(), role.text());
     }
 

@@ -63,9 +63,7 @@ final class EtcdUpgradeRules {
         }
         var oldest = members.firstEntry();
         var newest = members.lastEntry();
-        if (newest.getKey().compareTo(wanted) > 0
-                && !oldest.getKey().equals(wanted)
-                && !newest.getKey().goesBackTo(wanted)) {
+        if (!oldest.getKey().equals(wanted) && !newest.getKey().goesBackTo(wanted)) {
             draft.block(back(newest.getKey(), newest.getValue()));
             return;
         }

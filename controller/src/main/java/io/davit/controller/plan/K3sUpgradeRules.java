@@ -187,6 +187,14 @@ final class K3sUpgradeRules {
 
     /** Later it is the upgrade's own work that is not finished. */
     private void wellBefore(K3sVersion ofServers) {
+        context.hosts(Role.ETCD).stream()
+                .filter(host -> !host.here())
+                .forEach(host ->
+                        draft.block(
+                                host.missed(
+                                        Role.ETCD,
+                                        "it is away, and k3s gets another version only where all"
+                                                + " members of etcd are here")));
         if (context.nodes().isEmpty()) {
             draft.block(
                     Blocker.of(

@@ -77,6 +77,24 @@ public record Plan(
                 digest);
     }
 
+    /** The same with these steps, for an operation that runs: nobody is shown its digest. */
+    public Plan withSteps(List<Step> others) {
+        return new Plan(
+                cluster,
+                generation,
+                others,
+                newBindings,
+                removals,
+                blockers,
+                postponed,
+                additions,
+                concerns,
+                warnings,
+                away,
+                outline,
+                digest);
+    }
+
     private static <T> List<T> joined(List<T> some, List<T> more) {
         return Stream.concat(some.stream(), more.stream()).toList();
     }

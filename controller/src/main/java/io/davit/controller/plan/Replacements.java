@@ -125,7 +125,7 @@ final class Replacements {
                                 spec.name(),
                                 next.hostId(),
                                 old,
-                                leftOpen(spec),
+                                leftOpen(spec, closing(input, spec, evicted)),
                                 Removals.afterwards(evicted || !spec.isOnlyWorker())));
     }
 
@@ -147,14 +147,32 @@ final class Replacements {
                 : "every server and worker restarts k3s";
     }
 
-    private static String leftOpen(HostSpec spec) {
+    /** How what the old machine knows becomes useless. */
+    private static String closing(PlanInput input, HostSpec spec, boolean evicted) {
+        if (input.approval().leastVersions().serverCredentials() > 0) {
+            return "the cluster's credentials change now";
+        }
+        String how = input.approval().restore().isPresent() ? "afterwards apply with" : "add";
+        return (evicted
+                        ? "the next apply changes the cluster's credentials"
+                        : how + " --rotate-credentials")
+                + ", for which "
+                + restarting(spec);
+    }
+
+    private static String leftOpen(HostSpec spec, String closing) {
         if (!spec.isNode() && !spec.has(Role.ETCD)) {
             return "Make sure that the old machine is off: it may answer for the endpoint's"
                     + " address. ";
         }
         return (spec.isNode() ? "Its Pods are started anew: make" : "Make")
-                + " sure that the old machine is off. Unless its disk was erased it still knows %s: add --rotate-credentials, for which %s. "
-                        .formatted(known(spec), restarting(spec))
+                + " sure that the old machine is off. Unless its disk was erased it still knows %s: %s. "
+                        .formatted(known(spec), closing)
+                + (spec.isNode()
+                        ? "Its kubelet's certificate is good for the node of this name, for up to a"
+                                + " year: if a stranger has it, give the new machine another name"
+                                + " instead. "
+                        : "")
                 + (spec.has(Role.CONTROL_PLANE)
                         ? "It also has the keys of k3s' own authorities, which cannot be changed"
                                 + " yet. "

@@ -123,4 +123,21 @@ public final class RunningVersions {
     public boolean anyOtherServer() {
         return context.hosts(Role.CONTROL_PLANE).stream().anyMatch(this::isOtherK3s);
     }
+
+    /** A worker that is no server is known to run the spec's version. */
+    public boolean anyWorkerAsWanted() {
+        return context.hosts(Role.WORKER).stream()
+                .filter(host -> !host.has(Role.CONTROL_PLANE))
+                .flatMap(host -> k3s(host).stream())
+                .anyMatch(context.spec().k3sVersion()::equals);
+    }
+
+    /** The node of a worker that can be reached says that it has an older minor version. */
+    public boolean anyWorkerBehind(K3sVersion version) {
+        return context.hosts(Role.WORKER).stream()
+                .filter(host -> host.observed().connected())
+                .flatMap(host -> context.node(host.name()).stream())
+                .flatMap(node -> K3sVersion.parse(node.kubeletVersion()).stream())
+                .anyMatch(it -> it.minor() < version.minor());
+    }
 }

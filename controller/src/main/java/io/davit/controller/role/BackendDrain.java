@@ -11,10 +11,12 @@ import io.davit.controller.plan.PlanContext;
 import io.davit.controller.plan.ProbeCall;
 import io.davit.controller.plan.Reason;
 import io.davit.controller.plan.Reason.Why;
+import io.davit.controller.plan.Step;
 import io.davit.controller.spec.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Takes a server out of every load balancer while it restarts (an "LB drain").
@@ -101,26 +103,50 @@ public final class BackendDrain {
         var ids = new ArrayList<String>();
         for (BoundHost balancer : balancers) {
             var work = work(balancer);
-            // also after a restart that went wrong: its own check keeps a bad server out
-            work.controller(
-                    "turn." + server,
-                    new AwaitTurn(after),
-                    new Reason(Why.ORDER, server + " restarts"),
-                    List.of());
-            work.action(
-                    "ready." + server,
-                    new RunAction("lb-ready", Map.of("server", server)),
-                    new Reason(Why.ORDER, server + " has restarted"),
-                    List.of());
+            var ready = new ArrayList<>(after);
+            ready.add(giveBack(balancer, after));
             work.await(
                     "await." + server,
                     List.of(new ProbeCall("lb-backend-up", Map.of("server", server))),
                     Deadlines.HEALTHY,
                     new Reason(Why.NOT_READY, server + " behind this load balancer"),
-                    after);
+                    ready);
             ids.add(work.stepId("await." + server));
         }
         return ids;
+    }
+
+    /**
+     * Also after a restart that went wrong: the load balancer's own check keeps a bad server out.
+     * So not in the server's queue, which has ended then.
+     */
+    private String giveBack(BoundHost balancer, List<String> after) {
+        var work = work(balancer);
+        String queue = balancer.name().equals(server) ? "" : balancer.name();
+        String turn = work.stepId("turn." + server);
+        draft.add(
+                Step.of(
+                                turn,
+                                new AwaitTurn(after),
+                                new Reason(Why.ORDER, server + " restarts"),
+                                Deadlines.CONTROLLER)
+                        .about(queue, ROLE));
+        var ready =
+                Step.of(
+                                work.stepId("ready." + server),
+                                new RunAction("lb-ready", Map.of("server", server)),
+                                new Reason(Why.ORDER, server + " has restarted"),
+                                Deadlines.ACTION)
+                        .on(queue, balancer.id(), ROLE)
+                        .after(
+                                Stream.of(
+                                                work.stepId("drain." + server),
+                                                work.stepId("service.haproxy"),
+                                                turn)
+                                        .filter(draft::has)
+                                        .toList());
+        draft.add(ready);
+        return ready.id();
     }
 
     private HostWork work(BoundHost balancer) {

@@ -9,6 +9,7 @@ import io.davit.controller.audit.Actor;
 import io.davit.controller.disk.Room;
 import io.davit.controller.execute.BlobStore;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *   <li>There is room for the file, and enough is left.
  *   <li>It is sealed chunk by chunk, with a key of its own: nothing plain touches the disk.
  *   <li>It is held to the checksum that etcd itself puts behind it, whatever its host says of it.
- *   <li>It is kept; the oldest of its cluster go beyond a fixed number.
+ *   <li>It is read back and kept; the oldest of its cluster go beyond a fixed number.
  * </ol>
  */
 public final class SnapshotStore implements BlobStore {
@@ -213,6 +214,10 @@ public final class SnapshotStore implements BlobStore {
             }
             writer.finish();
             var snapshot = whole.get();
+            try (var back =
+                    SealedFile.open(Files.newInputStream(part), part, key, snapshot.name())) {
+                back.transferTo(OutputStream.nullOutputStream());
+            }
             snapshots.keep(snapshot, key);
             over = true;
             promise.close();

@@ -290,18 +290,23 @@ public final class Snapshots {
         }
     }
 
-    /** Name of a cluster's newest one, with its file, from before all versions that are given. */
+    /**
+     * Name of a cluster's newest one, with its file, from before a version of k3s, and of that of
+     * etcd which is replaced: that may be the newer one. An empty version does not count.
+     */
     public Optional<String> before(
             String cluster, Optional<K3sVersion> k3s, Optional<EtcdVersion> etcd) {
         return of(cluster).stream()
                 .filter(it -> isOlder(K3sVersion.parse(it.origin().k3sVersion()), k3s))
-                .filter(it -> isOlder(EtcdVersion.parse(it.content().etcdVersion()), etcd))
+                .filter(it ->
+                        etcd.isEmpty()
+                                || EtcdVersion.parse(it.content().etcdVersion()).equals(etcd))
                 .filter(this::present)
                 .map(Snapshot::name)
                 .findFirst();
     }
 
-    private static <V extends Comparable<V>> boolean isOlder(Optional<V> its, Optional<V> than) {
+    private static boolean isOlder(Optional<K3sVersion> its, Optional<K3sVersion> than) {
         return than.isEmpty() || its.filter(it -> it.compareTo(than.get()) < 0).isPresent();
     }
 

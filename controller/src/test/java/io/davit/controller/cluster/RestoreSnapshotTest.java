@@ -3,18 +3,30 @@ package io.davit.controller.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.common.HostId;
+import io.davit.common.Secret;
 import io.davit.controller.Specs;
+import io.davit.controller.agentlink.StepOutcome;
 import io.davit.controller.audit.AuditRow;
 import io.davit.controller.audit.AuditTrail;
+import io.davit.controller.audit.Change;
+import io.davit.controller.clusterpki.ClusterMaterial;
+import io.davit.controller.enroll.HostRecord;
+import io.davit.controller.enroll.HostState;
 import io.davit.controller.execute.OperationState;
 import io.davit.controller.observe.NodeState;
+import io.davit.controller.plan.AgentToken;
 import io.davit.controller.plan.Approval;
 import io.davit.controller.plan.Blocker;
 import io.davit.controller.plan.Plan;
+import io.davit.controller.plan.Planner;
+import io.davit.controller.plan.ServerCredentials;
+import io.davit.controller.plan.Step;
 import io.davit.controller.release.Versions;
 import io.davit.controller.spec.ValidSpec;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -27,6 +39,7 @@ class RestoreSnapshotTest {
 
     private ClusterBench bench;
     private String snapshot;
+    private Map<String, String> addresses = Map.of();
 
     @BeforeEach
     void takeOne() throws Exception {
@@ -60,11 +73,19 @@ class RestoreSnapshotTest {
         return bench.lifecycle.run(
                 ClusterBench.ANN,
                 new Request.Restore(
-                        "small", name, Set.of(replaced), Set.of(), versions, planDigest));
+                        "small",
+                        name,
+                        Set.of(replaced),
+                        addresses,
+                        Set.of(),
+                        versions,
+                        planDigest));
     }
 
     private Plan seen(String... replaced) throws InterruptedException {
-        return ((ClusterLifecycle.AsksFirst) ask(snapshot, "", replaced)).plan();
+        var answer = ask(snapshot, "", replaced);
+        assertThat(answer).isInstanceOf(ClusterLifecycle.AsksFirst.class);
+        return ((ClusterLifecycle.AsksFirst) answer).plan();
     }
 
     private HostId id(String host) {
@@ -134,6 +155,72 @@ class RestoreSnapshotTest {
         assertThat(id("e2")).isEqualTo(next);
     }
 
+    @Test
+    void machinesAtOtherAddressesTakeThePlacesOfMostMembers() throws Exception {
+        addresses = Map.of("e1", "198.18.0.151", "e2", "198.18.0.152");
+        var random = new Random(5);
+        for (String host : List.of("e1", "e2")) {
+            bench.fleet().connected(id(host), false);
+            bench.fleet().vanish(id(host));
+            bench.fleet().add(random, addresses.getOrDefault(host, ""));
+        }
+
+        ends(ask(snapshot, seen("e1", "e2").digest(), "e1", "e2"));
+
+        String file = Specs.SMALL.replace("0.11,", "0.151,").replace("0.12,", "0.152,");
+        assertThat(bench.planned(file).plan().converged()).isTrue();
+    }
+
+    @Test
+    void noSnapshotIsTakenOfDataThatAreHalfBack() throws Exception {
+        bench.fleet()
+                .fault(
+                        "s1/control-plane/service.k3s",
+                        new StepOutcome.Blocked("it hangs", "end it"));
+        ask(snapshot, seen().digest());
+        bench.idle();
+
+        assertThat(bench.lifecycle.run(ClusterBench.ANN, new Request.TakeSnapshot("small")))
+                .asString()
+                .contains("a restore is under way");
+    }
+
+    @Test
+    void whatAnEvictedMachineKnewChangesWithTheNextApply() throws Exception {
+        var material =
+                new ClusterMaterial(
+                        bench.changes,
+                        bench.records,
+                        bench.secrets,
+                        _ -> Secret.ofText("k"),
+                        bench.clock,
+                        new SecureRandom());
+        material.make("small");
+        var stolen = id("e2");
+        bench.changes.make(
+                new Change(ClusterBench.ANN, "test", "host/" + stolen, ""),
+                transaction -> {
+                    transaction.put(
+                            HostRecord.TABLE,
+                            stolen.value(),
+                            ClusterBench.host(stolen, HostState.BANNED, "e2"));
+                    return stolen;
+                });
+        bench.fleet().evict(stolen);
+        bench.fleet().connected(stolen, false);
+        bench.fleet().vanish(stolen);
+        bench.fleet().add(new Random(5), "198.18.0.12");
+
+        ends(ask(snapshot, seen("e2").digest(), "e2"));
+
+        assertThat(bench.planned(Specs.SMALL).plan().steps())
+                .extracting(Step::id)
+                .contains("cluster/agent-token", Planner.SERVER_CREDENTIALS);
+        material.rotateAgentToken("small", new AgentToken(2, Map.of()));
+        material.serverCredentials("small", ServerCredentials.FIRST.next(Map.of()));
+        assertThat(bench.planned(Specs.SMALL).plan().converged()).isTrue();
+    }
+
     /** Once a server has run the next version nothing else leads back. */
     @Test
     void anUpgradeIsTakenBackWithTheDataFromBefore() throws Exception {
@@ -166,4 +253,11 @@ class RestoreSnapshotTest {
     private List<String> versions() {
         return bench.fleet().nodes().stream().map(NodeState::kubeletVersion).toList();
     }
+
+@Test void whereMostMembersHaveLostTheirDataThePlanNamesARestore() throws Exception {
+for (String host : List.of("e1", "e2")) { bench.fleet().kill(id(host), "etcd", "etcd"); bench.fleet().deleteDataDirectories(id(host)); }
+
+assertThat(bench.planned(Specs.SMALL).plan().blockers()).extracting(Blocker::remedy).anyMatch(it -> it.endsWith("theirs: davit etcd restore SNAPSHOT"));
+ends(ask(snapshot, seen().digest()));
+}
 }

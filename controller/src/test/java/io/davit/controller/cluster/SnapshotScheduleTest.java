@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.davit.common.HostId;
 import io.davit.controller.Specs;
 import io.davit.controller.agentlink.StepOutcome;
+import io.davit.controller.audit.Change;
 import io.davit.controller.snapshot.Snapshot;
+import io.davit.controller.store.Table;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,5 +98,29 @@ class SnapshotScheduleTest {
         bench.resume(id);
         bench.idle();
         assertThat(bench.stored.find(id).orElseThrow().causes()).isEmpty();
+    }
+
+    @Test
+    void aClusterThatWaitsForImportedDataHasNothingToSaveAtFirst() throws Exception {
+        bench.changes.make(
+                new Change(ClusterBench.ANN, "test", "cluster/small", ""),
+                transaction -> {
+                    var imported =
+                            new Snapshot(
+                                    "20260101-120000-aaaa",
+                                    "small",
+                                    Instant.EPOCH,
+                                    new Snapshot.Origin("e1", "", 1, "", "", 1, Map.of()),
+                                    new Snapshot.Content("", "", 1, 1, 1, 1, ""),
+                                    true);
+                    transaction.put(
+                            new Table<>("etcd-snapshot", Snapshot.class),
+                            "small/" + imported.name(),
+                            imported);
+                    return imported;
+                });
+
+        assertThat(after(Duration.ZERO)).hasSize(1);
+        assertThat(after(Duration.ofHours(6))).hasSize(2);
     }
 }

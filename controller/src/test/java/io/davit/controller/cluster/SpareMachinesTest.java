@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.davit.common.HostId;
 import io.davit.controller.Specs;
 import io.davit.controller.agentlink.StepOutcome;
+import io.davit.controller.audit.Actor;
 import io.davit.controller.cluster.ClusterLifecycle.Invalid;
 import io.davit.controller.cluster.ClusterLifecycle.NothingToDo;
 import io.davit.controller.cluster.ClusterLifecycle.Refused;
@@ -304,6 +305,9 @@ class SpareMachinesTest {
                         "w1/worker/service.k3s-agent",
                         new StepOutcome.Failed("the disk is full", List.of()));
         bench.apply(SPEC);
+        bench.idle();
+        bench.clock.advance(Duration.ofSeconds(1));
+        bench.lifecycle.run(Actor.controller(), new Request.TakeSnapshot("small"));
         bench.idle();
         bench.fleet().powerOff(lost);
         assertThat(after(LONG)).isEmpty();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.controller.Specs;
 import io.davit.controller.agentlink.StepOutcome;
+import io.davit.controller.cluster.ClusterLifecycle.AsksFirst;
 import io.davit.controller.cluster.ClusterLifecycle.Invalid;
 import io.davit.controller.cluster.ClusterLifecycle.NothingToDo;
 import io.davit.controller.cluster.ClusterLifecycle.Started;
@@ -11,9 +12,13 @@ import io.davit.controller.execute.OperationRecord;
 import io.davit.controller.execute.OperationState;
 import io.davit.controller.plan.Approval;
 import io.davit.controller.spec.Problem;
+import io.davit.controller.spec.ValidSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -122,5 +127,37 @@ class StepwiseUpgradeTest {
                 .asString()
                 .startsWith("on the way there: K3s v1.28.4+k3s1 has no key");
         assertThat(versions()).containsExactly("v1.27.1+k3s1");
+    }
+
+    @Test
+    void serversGoNoFurtherThanWorkersHaveFollowed() throws Exception {
+        ended(file(OLD));
+        for (int attempt = 0; attempt < 2; attempt++) {
+            bench.fleet().fault("w1/worker/artifact.k3s", new StepOutcome.Failed("no", List.of()));
+            assertThat(ended(Specs.SMALL).state()).isEqualTo(OperationState.FAILED);
+            assertThat(versions()).containsOnly(OLD, BETWEEN);
+        }
+
+        assertThat(ended(Specs.SMALL).state()).isEqualTo(OperationState.DONE);
+        assertThat(versions()).containsExactly(NEW);
+    }
+
+    @Test
+    void aKeyThatCameWithTheUpgradeIsNotInTheWayBack() throws Exception {
+        bench.server.releases("v1.28.4+k3s1", "v1.29.3+k3s1");
+        ended(file("v1.28.4+k3s1"));
+        var then = Optional.of(ValidSpec.versions(bench.clusters.load("small").spec().cluster()));
+        String snapshot = ended(file("v1.29.3+k3s1\n    server: {default-runtime: crun}")).id();
+        Function<String, Request> back =
+                digest ->
+                        new Request.Restore(
+                                "small", snapshot, Set.of(), Map.of(), Set.of(), then, digest);
+
+        var asked = (AsksFirst) bench.lifecycle.run(ClusterBench.ANN, back.apply(""));
+        bench.lifecycle.run(ClusterBench.ANN, back.apply(asked.plan().digest()));
+        bench.idle();
+
+        assertThat(versions()).containsExactly("v1.28.4+k3s1");
+        assertThat(apply(file("v1.28.4+k3s1"))).isInstanceOf(NothingToDo.class);
     }
 }

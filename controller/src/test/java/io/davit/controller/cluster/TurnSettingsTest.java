@@ -15,11 +15,13 @@ import io.davit.controller.execute.WayBack;
 import io.davit.controller.health.ProbeDetails.HeldPod;
 import io.davit.controller.observe.NodeState;
 import io.davit.controller.plan.Approval;
+import io.davit.controller.release.EtcdVersion;
 import io.davit.controller.release.Versions;
 import io.davit.controller.spec.ValidSpec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Window, checks and drain, from a request to the machines. It is Monday noon at first. */
@@ -95,7 +98,7 @@ class TurnSettingsTest {
     private OperationRecord goBack(String snapshot, Versions to) throws InterruptedException {
         return approved(digest ->
                 new Request.Restore(
-                        "small", snapshot, Set.of(), Set.of(), Optional.of(to), digest));
+                        "small", snapshot, Set.of(), Map.of(), Set.of(), Optional.of(to), digest));
     }
 
     private OperationRecord ended(ClusterLifecycle.Answer answer) {
@@ -320,7 +323,13 @@ class TurnSettingsTest {
         assertThat(
                         ask(
                                 new Request.Restore(
-                                        "small", newer, Set.of(), Set.of(), Optional.empty(), "")))
+                                        "small",
+                                        newer,
+                                        Set.of(),
+                                        Map.of(),
+                                        Set.of(),
+                                        Optional.empty(),
+                                        "")))
                 .asString()
                 .contains("add --with-versions");
 
@@ -380,5 +389,37 @@ class TurnSettingsTest {
             bench.joins.look();
         }
         bench.idle();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"canary, w1/worker/soak, 2", "servers, s1/control-plane/soak, 1"})
+    void aPauseOutlastsANewPlan(String stage, String step, int hosts) throws Exception {
+        bench.fleet().fault(step, new StepOutcome.Retry(Duration.ZERO, "not now"));
+
+        assertThat(upgrade("soak: 1m, pauseAfter: " + stage).state())
+                .isEqualTo(OperationState.PAUSED);
+
+        assertThat(upgraded()).hasSize(hosts);
+        assertThat(bench.stored.steps(operation))
+                .anyMatch(it -> it.step().id().equals(step) && it.state().well());
+        assertThat(resumed()).isEqualTo(OperationState.DONE);
+    }
+
+    @Test
+    void k3sGetsNoOtherVersionWhileAMemberIsAway() throws Exception {
+        bench.fleet().powerOff(bench.clusters.load("small").bindings().host("e2").orElseThrow());
+
+        assertThat(ask(file(NEW, "", ""))).asString().contains("all members of etcd are here");
+    }
+
+    @Test
+    void theSnapshotFromBeforeAnotherEtcdIsOfTheOneThatWasReplaced() throws Exception {
+        String name = ended(ask(new Request.TakeSnapshot("small"))).id();
+        var ran =
+                EtcdVersion.parse(bench.snapshots.find(name).orElseThrow().content().etcdVersion());
+
+        assertThat(bench.snapshots.before("small", Optional.empty(), ran)).contains(name);
+        assertThat(bench.snapshots.before("small", Optional.empty(), EtcdVersion.parse("3.7.4")))
+                .isEmpty();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.common.AtomicFiles;
 import io.davit.common.Secret;
+import io.davit.controller.audit.Actor;
 import io.davit.controller.backup.ExportedSnapshot;
 import io.davit.controller.backup.HeldSnapshots;
 import io.davit.controller.backup.Passphrase;
@@ -237,6 +238,22 @@ class SnapshotCopiesTest {
             assertThat(store.keys())
                     .containsExactly("davit/" + copy(1), "davit/" + copy(3), "davit/" + copy(4));
             assertThat(held.safekeeping.copyProblem("prod")).isEmpty();
+        }
+    }
+
+    @Test
+    void anOldOneThatIsStillHeldKeepsItsCopy() throws Exception {
+        var copies = copies(held, List.of("prod"), 2);
+        take("prod", name(1));
+        take("prod", name(2));
+        copies.look();
+        held.snapshots.remove(
+                Actor.controller(), "test", held.snapshots.find(name(2)).orElseThrow());
+        take("prod", name(3));
+
+        for (int look = 0; look < 3; look++) {
+            copies.look();
+            assertThat(there()).containsExactly(copy(1), copy(2), copy(3));
         }
     }
 }

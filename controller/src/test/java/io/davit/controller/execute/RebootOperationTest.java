@@ -5,9 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.davit.controller.Facts;
 import io.davit.controller.Specs;
+import io.davit.controller.agentlink.StepOutcome;
 import io.davit.controller.observe.NodeState;
 import io.davit.controller.plan.Blocker;
 import io.davit.controller.spec.ClusterSpec.HostSpec;
+import io.davit.controller.spec.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -122,5 +124,24 @@ final class RebootOperationTest {
         bench.bench.fleet.boot(lost);
         assertThat(bench.resume(ended).state()).isEqualTo(OperationState.DONE);
         allBootedOnce(bench, "after it was resumed");
+    }
+
+    @Test
+    void aServerThatIsALoadBalancerTooGetsItsClientsBackAfterAFailure()
+            throws InterruptedException {
+        var bench = new ExecutorBench(Specs.of(3, 3, 1, 2, true), 1);
+        bench.run(bench.accept(false));
+        var both = bench.bench.spec.cluster().hosts(Role.LOAD_BALANCER).getFirst();
+        assertThat(both.roles()).contains(Role.CONTROL_PLANE);
+        bench.bench.reboot =
+                Optional.of(
+                        bench.planner.boots(bench.clusters.load("random"), Set.of(both.name())));
+        bench.bench.fleet.fault(
+                both.name() + "/host/reboot", new StepOutcome.Failed("no", List.of()));
+
+        assertThat(bench.run(bench.accept(false)).state()).isEqualTo(OperationState.FAILED);
+
+        assertThat(bench.bench.fleet.applied())
+                .contains("%1$s/load-balancer/ready.%1$s".formatted(both.name()));
     }
 }

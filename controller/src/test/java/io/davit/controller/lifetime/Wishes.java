@@ -4,6 +4,7 @@ import io.davit.controller.cluster.Request;
 import io.davit.controller.plan.Approval;
 import io.davit.controller.plan.Plan;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -48,7 +49,7 @@ final class Wishes {
 
     Request restore(String snapshot, String planDigest) {
         return new Request.Restore(
-                ClusterFile.NAME, snapshot, replaced, off, Optional.empty(), planDigest);
+                ClusterFile.NAME, snapshot, replaced, Map.of(), off, Optional.empty(), planDigest);
     }
 
     @Override

@@ -69,6 +69,7 @@ final class HaproxyConfigValidator implements Validator {
                             "http-check",
                             "load-server-state-from-file",
                             "default-server",
+                            "use-server",
                             "server"));
 
     private static final Set<String> OPTIONS =
@@ -126,6 +127,12 @@ final class HaproxyConfigValidator implements Validator {
     private static final Pattern ADDRESS =
             Pattern.compile("(\\*|[0-9A-Za-z.-]+|\\[?[0-9a-fA-F:.]+\\]?|):[0-9]{1,5}");
 
+    /** Other conditions can read files, or clients' bytes. */
+    private static final Pattern DETOUR =
+            Pattern.compile(
+                    "[a-z0-9-]+ if \\{ nbsrv\\(\\w+\\) eq \\d+ }( !?\\{"
+                            + " srv_is_up\\(\\w+/[a-z0-9-]+\\) }){2}");
+
     @Override
     public void validate(byte[] content) {
         String section = "";
@@ -178,6 +185,10 @@ final class HaproxyConfigValidator implements Validator {
                 server(words.subList(2, words.size()));
             }
             case "default-server" -> server(words);
+            case "use-server" ->
+                    need(
+                            DETOUR.matcher(String.join(" ", words)).matches(),
+                            "use-server may ask only which servers are up");
             case "bind" ->
                     need(
                             !words.isEmpty()

@@ -10,8 +10,11 @@ import java.util.Optional;
  *
  * @param timeout after which they count as blocked
  * @param graceSeconds that each Pod gets to end; empty: its own
+ * @param patient somebody has set the timeout: it counts also for a budget that has no room, which
+ *     an operator may lift
  */
-record DrainRules(Duration timeout, Optional<Integer> graceSeconds, OnBlocked onBlocked) {
+record DrainRules(
+        Duration timeout, Optional<Integer> graceSeconds, OnBlocked onBlocked, boolean patient) {
 
     private static final Duration UNTIL_FORCE = Duration.ofSeconds(30);
 
@@ -27,8 +30,8 @@ record DrainRules(Duration timeout, Optional<Integer> graceSeconds, OnBlocked on
     /** Of the action node-drain. */
     static DrainRules usual(Map<String, String> arguments, Duration deadline) {
         return "true".equals(arguments.get("force"))
-                ? new DrainRules(UNTIL_FORCE, Optional.empty(), OnBlocked.FORCE)
-                : new DrainRules(deadline, Optional.empty(), OnBlocked.STOP);
+                ? new DrainRules(UNTIL_FORCE, Optional.empty(), OnBlocked.FORCE, false)
+                : new DrainRules(deadline, Optional.empty(), OnBlocked.STOP, false);
     }
 
     /** Of the action node-evict, whose arguments are held to their grammars. */
@@ -39,7 +42,8 @@ record DrainRules(Duration timeout, Optional<Integer> graceSeconds, OnBlocked on
                         .filter(it -> !it.isEmpty())
                         .map(Integer::valueOf),
                 OnBlocked.valueOf(
-                        arguments.getOrDefault("on-blocked", "").toUpperCase(Locale.ROOT)));
+                        arguments.getOrDefault("on-blocked", "").toUpperCase(Locale.ROOT)),
+                true);
     }
 
     boolean stops() {

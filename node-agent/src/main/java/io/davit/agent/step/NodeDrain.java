@@ -182,7 +182,10 @@ final class NodeDrain {
         if (!budget.find()) {
             return message;
         }
-        if (rules.stops() && silentSince.isEmpty() && waitedSeconds >= SILENCE_SHOWS_SECONDS) {
+        if (rules.stops()
+                && !rules.patient()
+                && silentSince.isEmpty()
+                && waitedSeconds >= SILENCE_SHOWS_SECONDS) {
             needRoom(pod, budget.group(1));
         }
         return "PodDisruptionBudget " + budget.group(1);

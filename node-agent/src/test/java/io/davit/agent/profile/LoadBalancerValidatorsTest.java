@@ -114,6 +114,7 @@ final class LoadBalancerValidatorsTest {
                 "global\n log 10.0.0.1 local0",
                 "global\n setenv A b",
                 "program x\n command /bin/sh",
+                "backend b\n use-server s1 if { src -f /etc/shadow }",
                 "listen x",
                 "peers x",
                 "userlist x",

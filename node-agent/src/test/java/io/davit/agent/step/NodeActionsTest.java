@@ -506,6 +506,7 @@ class NodeActionsTest {
         server.owned("web-1");
         server.owned("web-2");
         server.budgets.put("default/web-2", "web");
+        server.budgetStatus.put("web", "{\"status\":{\"expectedPods\":1,\"desiredHealthy\":1}}");
         return act(
                 "node-evict", Map.of("timeout", "90", "grace", "7", "on-blocked", onBlocked), 180);
     }

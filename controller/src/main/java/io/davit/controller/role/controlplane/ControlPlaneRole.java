@@ -369,7 +369,7 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                             .giveBack(List.of(ready))
                             .ifPresent(healthy::add);
                 }
-                if (running.anyOtherServer()) {
+                if (running.anyOtherServer() || upgrade && !running.anyWorkerAsWanted()) {
                     soak(context, draft, server).ifPresent(healthy::add);
                 }
             }

@@ -156,22 +156,26 @@ final class Established {
         var host = context.host(member.host());
         boolean gone =
                 work.service().change() == Change.START
-                        && !host.inventory(MemberWork.ROLE)
-                                .dataDirectories()
-                                .contains(member.dataDirectory());
+                        && !hasData(member);
         if (gone) {
             draft.block(
                     Blocker.of(
                                     "the data directory of this etcd member is gone, and a member"
                                             + " never starts empty",
-                                    "mount its disk again; if it is lost, take the role etcd from"
-                                        + " this host, apply, and give it back: it joins as a new"
-                                        + " member")
+                                    "mount its disk again; if it is lost, " + withoutData())
                             .at(host.name(), MemberWork.ROLE));
         }
     }
 
-    /** A restart into data of before a restore would begin a second history. */
+    /** The way on: without a quorum nobody leaves, and nobody joins. */
+private String withoutData() {
+long lost = membership.staying().stream().filter(it -> context.host(it.host()).here() && !hasData(it)).count();
+return 2 * lost >= etcd.members().size() ? "too few members have theirs: davit etcd restore SNAPSHOT" : "take the role etcd from this host, apply, and give it back: it joins as a new member";
+}
+
+private boolean hasData(Member member) { return context.host(member.host()).inventory(MemberWork.ROLE).dataDirectories().contains(member.dataDirectory()); }
+
+/** A restart into data of before a restore would begin a second history. */
     private void dataAreThoseOfToday(Member member) {
         var host = context.host(member.host());
         host.inventory(MemberWork.ROLE)

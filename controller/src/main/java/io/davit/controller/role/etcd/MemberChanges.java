@@ -133,8 +133,8 @@ final class MemberChanges {
                                                 needed,
                                                 needed > 1 ? "are" : "is"),
                                 "bring the others back with their disks; where they are lost for"
-                                        + " good, enrol new machines at their addresses and restore"
-                                        + " a snapshot: davit etcd restore SNAPSHOT"
+                                    + " good, enrol new machines (at other addresses: HOST=ADDRESS)"
+                                    + " and restore a snapshot: davit etcd restore SNAPSHOT"
                                         + missing.stream()
                                                 .map(it -> " --replace " + it.host())
                                                 .collect(Collectors.joining()))

@@ -3,6 +3,7 @@ package io.davit.controller.role.loadbalancer;
 import io.davit.controller.spec.ClusterSpec;
 import io.davit.controller.spec.ClusterSpec.HostSpec;
 import io.davit.controller.spec.Role;
+import java.util.List;
 
 /**
  * The text of /etc/haproxy/haproxy.cfg: TCP passthrough to every server, so that TLS and client
@@ -12,7 +13,7 @@ import io.davit.controller.spec.Role;
  *   <li>A server is up when GET /readyz answers 200 to the check certificate. 401 counts too, so
  *       that a check certificate that has ended degrades the check and does not take the cluster
  *       down; a server that has lost etcd's quorum answers 500 (seen with k3s v1.21).
- *   <li>A connection that a server refuses is tried at another one.
+ *   <li>A connection that a server refuses, or does not answer, is tried at another one.
  *   <li>Idle connections live for a day (kubernetes/kubernetes#70411: logs -f, exec, watches); TCP
  *       keepalive finds the dead ones.
  *   <li>A reload hands the listening socket on, so that no connection is lost in between. A server
@@ -28,6 +29,9 @@ final class HaproxyConfig {
 
     /** The backend's name, which the agent's actions know too. */
     private static final String BACKEND = "k3s";
+
+    /** Gets no connections; it only knows at once whose port does not answer. */
+    private static final String LISTENING = "listening";
 
     private HaproxyConfig() {}
 
@@ -52,7 +56,7 @@ final class HaproxyConfig {
                             option dontlognull
                             option redispatch 1
                             retries 3
-                            timeout connect 4s
+                            timeout connect 2s
                             timeout check 5s
                             timeout queue 10s
                             timeout client 24h
@@ -79,15 +83,45 @@ final class HaproxyConfig {
                     http-check expect rstatus ^(200|401)$
                     default-server check check-ssl verify required ca-file /etc/haproxy/davit-server-ca.crt crt /etc/haproxy/davit-check.pem inter 2s fastinter 1s downinter 2s fall 2 rise 2 on-marked-down shutdown-sessions
                 """);
-        for (HostSpec server : spec.hosts(Role.CONTROL_PLANE)) {
-            text.append("    server ")
-                    .append(server.name())
-                    .append(' ')
-                    .append(server.address())
-                    .append(':')
-                    .append(ClusterSpec.API_PORT)
-                    .append('\n');
+        var servers = spec.hosts(Role.CONTROL_PLANE);
+        appendServers(text, servers);
+        if (servers.size() > 1) {
+            appendDetours(text, servers);
         }
         return text.toString();
+    }
+
+    /**
+     * When a server is marked down its sessions end, also those that still try to reach it. So one
+     * that falls silent gets no more at once, and the last has gone elsewhere by then. Not while
+     * any is drained or down: {@code use-server} knows of no drain. RATIONALE.md has the times.
+     */
+    private static void appendDetours(StringBuilder text, List<HostSpec> servers) {
+        for (int i = 0; i < servers.size(); i++) {
+            String next = servers.get((i + 1) % servers.size()).name();
+            text.append(
+                    "    use-server %s if { nbsrv(%s) eq %d } !%s %s\n"
+                            .formatted(
+                                    next,
+                                    BACKEND,
+                                    servers.size(),
+                                    listens(servers.get(i).name()),
+                                    listens(next)));
+        }
+        text.append("\nbackend ").append(LISTENING).append('\n');
+        text.append("    default-server check inter 400ms fall 1 rise 1\n");
+        appendServers(text, servers);
+    }
+
+    private static String listens(String server) {
+        return "{ srv_is_up(%s/%s) }".formatted(LISTENING, server);
+    }
+
+    private static void appendServers(StringBuilder text, List<HostSpec> servers) {
+        for (HostSpec server : servers) {
+            text.append(
+                    "    server %s %s:%d\n"
+                            .formatted(server.name(), server.address(), ClusterSpec.API_PORT));
+        }
     }
 }

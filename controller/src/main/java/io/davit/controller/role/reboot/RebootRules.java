@@ -7,6 +7,7 @@ import io.davit.controller.plan.PlanContext;
 import io.davit.controller.spec.Role;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** What is in the way of a reboot, before anything is done for the first one. */
 final class RebootRules {
@@ -21,6 +22,9 @@ final class RebootRules {
                             "cannot drain nodes: no control-plane host answers",
                             "mend the control plane first (davit status)"));
         }
+        for (Role role : Role.values()) {
+            oneAtATime(context, hosts, role, draft);
+        }
         for (BoundHost host : hosts) {
             for (Role role : host.ownRoles()) {
                 alone(context, host, role)
@@ -32,6 +36,32 @@ final class RebootRules {
                                                         "accept it with --allow-downtime, or leave"
                                                                 + " this host out")
                                                 .at(host.name(), role.text())));
+            }
+        }
+    }
+
+    /** One that is down may be what the last patch day has left, and the next would follow it. */
+    private static void oneAtATime(
+            PlanContext context, List<BoundHost> hosts, Role role, PlanBuilder draft) {
+        Predicate<BoundHost> up = it -> it.here() && new Recovery(context, draft, it).runs(role);
+        if (hosts.stream().filter(it -> it.has(role)).noneMatch(up)) {
+            return;
+        }
+        for (BoundHost down : context.hosts(role).stream().filter(up.negate()).toList()) {
+            String rule = ", and no other %s host boots meanwhile".formatted(role.text());
+            if (role == Role.WORKER) {
+                draft.warn(
+                        down.name() + " is away: if it is since its reboot, others may follow it");
+            } else if (down.here()) {
+                draft.block(
+                        Blocker.of(
+                                        "it does not serve" + rule,
+                                        "davit why %s tells more; apply first, and it is started; or reboot it alone"
+                                                .formatted(down.name()))
+                                .at(down.name(), role.text()));
+            } else {
+                draft.away(down.name());
+                draft.block(down.missed(role, "it is away" + rule));
             }
         }
     }

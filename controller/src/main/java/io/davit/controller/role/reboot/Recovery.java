@@ -41,11 +41,19 @@ final class Recovery {
     }
 
     private boolean isWell(Role role) {
+        return runs(role) && (role == Role.ETCD || role == Role.LOAD_BALANCER || isNodeReady());
+    }
+
+    /** What others need of it in this role. */
+    boolean runs(Role role) {
         return switch (role) {
             case ETCD -> runs(role, "etcd");
-            case LOAD_BALANCER -> runs(role, "haproxy");
-            case CONTROL_PLANE -> runs(role, "k3s") && isNodeReady();
-            case WORKER -> isNodeReady();
+            case LOAD_BALANCER ->
+                    runs(role, "haproxy")
+                            && (context.spec().endpoint().virtualIp().isEmpty()
+                                    || runs(role, "keepalived"));
+            case CONTROL_PLANE -> runs(role, "k3s");
+            case WORKER -> true;
         };
     }
 

@@ -208,6 +208,7 @@ public final class WorkerRole implements RolePlanner {
         var others =
                 context.hosts(Role.WORKER).stream()
                         .filter(it -> !it.has(Role.CONTROL_PLANE) && !it.name().equals(host.name()))
+                        .filter(it -> running.k3s(it).isPresent())
                         .toList();
         return running.isOtherK3s(host)
                 && !others.isEmpty()

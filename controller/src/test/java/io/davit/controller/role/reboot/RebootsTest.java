@@ -188,4 +188,18 @@ final class RebootsTest {
                         "w2: cannot reboot it: it is away",
                         "w9: cluster ha has no host of this name");
     }
+
+    @Test
+    void nobodyFollowsOneOfItsKindThatIsDown() {
+        var bench = built(Specs.ha());
+        bench.allowDowntime = true;
+        bench.fleet.connected(bench.id("s1"), false);
+        bench.fleet.kill(bench.id("e2"), "load-balancer", "keepalived");
+
+        ask(bench, List.of("s2", "e1"));
+        assertThat(bench.plan().blockers()).extracting(Blocker::host).containsOnly("s1", "e2");
+
+        ask(bench, List.of("e2", "w1"));
+        assertThat(bench.plan().blockers()).isEmpty();
+    }
 }
