@@ -110,7 +110,7 @@ final class DocumentationStory {
                     Map.entry("systemctl disable --now etcd", BY_HAND),
                     Map.entry(
                             "davit etcd restore 20261123-160501-k7qm --yes --replace e1 --replace"
-                                    + " s1",
+                                    + " e2=192.0.2.22",
                             "needs machines that are gone: RestoreIT"),
                     Map.entry(
                             "etcdutl snapshot restore snapshot.db --data-dir"

@@ -41,10 +41,12 @@ class LostMachinesIT {
                     client.noticedNothing(host + " is replaced");
                 }
                 assertThat(cluster.apply(cluster.spec()).out()).contains("Nothing to do");
+                assertThat(cluster.kubectl("get", "nodes", "--no-headers").lines())
+                        .hasSize(5)
+                        .allMatch(line -> line.contains(" Ready "));
             }
 
             cluster.assertMembers(ExampleCluster.ETCD);
-            assertThat(cluster.ready("kubernetes.io/hostname")).hasSize(5);
         }
     }
 

@@ -13,6 +13,7 @@ import io.davit.controller.execute.PlanChecks;
 import io.davit.controller.plan.AgentWork;
 import io.davit.controller.plan.Approval;
 import io.davit.controller.plan.Blocker;
+import io.davit.controller.plan.LeastVersions;
 import io.davit.controller.plan.Plan;
 import io.davit.controller.preflight.Preflight;
 import io.davit.controller.snapshot.SnapshotSource;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -249,8 +251,7 @@ public final class ClusterLifecycle {
             // With the version that counts now: a plan that is made again later wants the same one.
             case Request.Apply apply when apply.rotateCredentials() ->
                     apply.approval().with(planner.versionsAfter(wanted.record(), wanted.name()));
-            case Request.Apply apply ->
-                    apply.approval().with(clusters.owedVersions(wanted.record()));
+            case Request.Apply apply -> withOwedRotation(apply.approval(), wanted);
             case Request.TakeDown down -> Approval.toTakeDown(down.data(), down.unreachable());
             case Request.RemoveHosts remove ->
                     Approval.toRemove(
@@ -285,15 +286,46 @@ public final class ClusterLifecycle {
         };
     }
 
+    /**
+     * Where somebody is away it stays owed: nobody could leave it out, and it would stop all else.
+     */
+    private Approval withOwedRotation(Approval asked, Wanted wanted) throws InterruptedException {
+        var owed = clusters.owedVersions(wanted.record());
+        if (owed.equals(LeastVersions.ANY)) {
+            return asked;
+        }
+        var plan =
+                planner.plan(wanted.spec(), wanted.bindings(), wanted.record(), asked.with(owed));
+        return plan.postponed().isEmpty() ? asked.with(owed) : asked;
+    }
+
+    /** What is to be known beside that which the planner sees. */
+    private List<String> warnings(Wanted wanted, Approval approval) {
+        var warnings = new ArrayList<String>();
+        wanted.standIns().forEach(it -> warnings.add(it.text() + ": " + it.request()));
+        if (approval.restore().isPresent() && !wanted.changes().isEmpty()) {
+            warnings.add(
+                    "the cluster's file changes, and yours has to afterwards: "
+                            + wanted.changes().stream()
+                                    .map(FieldChange::path)
+                                    .collect(Collectors.joining(", ")));
+        }
+        if (approval.leastVersions().equals(LeastVersions.ANY)
+                && !clusters.owedVersions(wanted.record()).equals(LeastVersions.ANY)) {
+            warnings.add(
+                    "an evicted machine still knows the cluster's credentials: the first apply"
+                            + " changes them that finds all servers and members");
+        }
+        return warnings;
+    }
+
     private Plan observeAndPlan(Wanted wanted, Approval approval) throws InterruptedException {
         var plan =
                 planner.plan(wanted.spec(), wanted.bindings(), wanted.record(), approval)
                         .with(
                                 RestorableSnapshot.againstOlderVersions(wanted, approval),
                                 List.of(),
-                                wanted.standIns().stream()
-                                        .map(it -> it.text() + ": " + it.request())
-                                        .toList());
+                                warnings(wanted, approval));
         return preflight.look(plan, wanted.spec(), wanted.bindings());
     }
 

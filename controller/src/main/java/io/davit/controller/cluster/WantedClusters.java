@@ -83,7 +83,10 @@ public final class WantedClusters {
             if (read.spec().isEmpty()) {
                 throw invalid(
                         read.problems().stream()
-                                .map(it -> it.saying("on the way there: " + it.message()))
+                                .map(it ->
+                                        it.saying(
+                                                "on the way there: %s (all hosts get %s first)"
+                                                        .formatted(it.message(), step.k3s())))
                                 .toList());
             }
             var spec = read.spec().get().withMembers(members).cluster();
@@ -114,8 +117,8 @@ public final class WantedClusters {
         if (now.equals(wanted) && restore.addresses().isEmpty()) {
             return Wanted.asAccepted(accepted);
         }
-        byte[] yaml = acceptedWith(actor, restore.cluster(), restore.addresses());
-        var next = read(actor, withVersions(actor, yaml, wanted), restore.replaced());
+        byte[] yaml = withVersions(actor, acceptedText(restore.cluster()), wanted);
+        var next = read(actor, withAddresses(actor, yaml, restore.addresses()), restore.replaced());
         if (!ValidSpec.versions(next.spec().cluster()).equals(wanted)) {
             throw new AnsweredException(
                     new ClusterLifecycle.Refused(
@@ -136,7 +139,10 @@ public final class WantedClusters {
     private Wanted read(Actor actor, Request.StepIn stepIn) throws AnsweredException {
         return read(
                 actor,
-                acceptedWith(actor, stepIn.cluster(), Map.of(stepIn.host(), stepIn.address())),
+                withAddresses(
+                        actor,
+                        acceptedText(stepIn.cluster()),
+                        Map.of(stepIn.host(), stepIn.address())),
                 Set.of(stepIn.host()));
     }
 
@@ -166,12 +172,14 @@ public final class WantedClusters {
         return changed;
     }
 
-    /**
-     * The accepted file's text with other addresses of hosts; a name that it lacks, the plan tells.
-     */
-    private byte[] acceptedWith(Actor actor, String cluster, Map<String, String> addresses)
+    private byte[] acceptedText(String cluster) {
+        return clusters.specYaml(cluster).orElseThrow().getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** The text with other addresses of hosts; a name that it lacks, the plan tells. */
+    private byte[] withAddresses(Actor actor, byte[] given, Map<String, String> addresses)
             throws AnsweredException {
-        byte[] yaml = clusters.specYaml(cluster).orElseThrow().getBytes(StandardCharsets.UTF_8);
+        byte[] yaml = given;
         var read = sound(actor, yaml);
         // from the end, so that the places of the others stay
         for (var host : read.spec().orElseThrow().cluster().hosts().reversed()) {

@@ -194,6 +194,7 @@ final class Nodes {
                                                 Map.of(),
                                                 new Reason(why, "node uid " + node.get().uid()),
                                                 after)
+                                        .within(Deadlines.DRAIN)
                                         .with(Effect.DESTROY)));
     }
 

@@ -68,13 +68,21 @@ final class Replacements {
                 && (spec.isNode() || spec.has(Role.ETCD))
                 && input.approval().restore().isEmpty() // nothing else may happen in one
                 && !isOnlyServer(input, spec) // somebody has to be up to change what it knows
-                && input.approval().leastVersions().agentToken() == 0) {
+                && !rotates(input, spec)) {
             return blocker(
                     spec,
                     "its machine was evicted, and still knows " + known(spec),
                     "add --rotate-credentials, for which " + restarting(spec));
         }
         return Optional.empty();
+    }
+
+    /** All that its machine knew changes in this operation. */
+    private static boolean rotates(PlanInput input, HostSpec spec) {
+        var least = input.approval().leastVersions();
+        return least.agentToken() > 0
+                && (least.serverCredentials() > 0
+                        || !spec.has(Role.CONTROL_PLANE) && !spec.has(Role.ETCD));
     }
 
     /** No other that has come up is here. */
@@ -149,7 +157,7 @@ final class Replacements {
 
     /** How what the old machine knows becomes useless. */
     private static String closing(PlanInput input, HostSpec spec, boolean evicted) {
-        if (input.approval().leastVersions().serverCredentials() > 0) {
+        if (rotates(input, spec)) {
             return "the cluster's credentials change now";
         }
         String how = input.approval().restore().isPresent() ? "afterwards apply with" : "add";

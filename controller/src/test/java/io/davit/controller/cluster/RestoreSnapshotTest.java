@@ -216,6 +216,11 @@ class RestoreSnapshotTest {
         assertThat(bench.planned(Specs.SMALL).plan().steps())
                 .extracting(Step::id)
                 .contains("cluster/agent-token", Planner.SERVER_CREDENTIALS);
+        bench.fleet().connected(id("e3"), false);
+        var waiting = bench.planned(Specs.SMALL).plan();
+        assertThat(waiting.refusals()).isEmpty();
+        assertThat(waiting.warnings()).anyMatch(it -> it.startsWith("an evicted machine still"));
+        bench.fleet().connected(id("e3"), true);
         material.rotateAgentToken("small", new AgentToken(2, Map.of()));
         material.serverCredentials("small", ServerCredentials.FIRST.next(Map.of()));
         assertThat(bench.planned(Specs.SMALL).plan().converged()).isTrue();
@@ -254,10 +259,16 @@ class RestoreSnapshotTest {
         return bench.fleet().nodes().stream().map(NodeState::kubeletVersion).toList();
     }
 
-@Test void whereMostMembersHaveLostTheirDataThePlanNamesARestore() throws Exception {
-for (String host : List.of("e1", "e2")) { bench.fleet().kill(id(host), "etcd", "etcd"); bench.fleet().deleteDataDirectories(id(host)); }
+    @Test
+    void whereMostMembersHaveLostTheirDataThePlanNamesARestore() throws Exception {
+        for (String host : List.of("e1", "e2")) {
+            bench.fleet().kill(id(host), "etcd", "etcd");
+            bench.fleet().deleteDataDirectories(id(host));
+        }
 
-assertThat(bench.planned(Specs.SMALL).plan().blockers()).extracting(Blocker::remedy).anyMatch(it -> it.endsWith("theirs: davit etcd restore SNAPSHOT"));
-ends(ask(snapshot, seen().digest()));
-}
+        assertThat(bench.planned(Specs.SMALL).plan().blockers())
+                .extracting(Blocker::remedy)
+                .anyMatch(it -> it.endsWith("theirs: davit etcd restore SNAPSHOT"));
+        ends(ask(snapshot, seen().digest()));
+    }
 }

@@ -154,6 +154,7 @@ class StepwiseUpgradeTest {
                                 "small", snapshot, Set.of(), Map.of(), Set.of(), then, digest);
 
         var asked = (AsksFirst) bench.lifecycle.run(ClusterBench.ANN, back.apply(""));
+        assertThat(asked.plan().warnings()).anyMatch(it -> it.contains("default-runtime"));
         bench.lifecycle.run(ClusterBench.ANN, back.apply(asked.plan().digest()));
         bench.idle();
 

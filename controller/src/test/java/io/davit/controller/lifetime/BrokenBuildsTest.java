@@ -68,11 +68,11 @@ class BrokenBuildsTest {
         isCaught("etcd has lost its quorum by", 20, build, Kind.ETCD_MEMBERS);
     }
 
-    /** It believes that every server is ready, and hears of no member that is down. */
+    /** It hears of no member that is down. */
     @Test
     void withoutTheGuard() {
         var build = Build.broken(BrokenBuildsTest::sayingThatAllIsWell);
-        isCaught("while", 60, build, Kind.ROTATION, Kind.SERVICE_DIES_AT_WORK);
+        isCaught("quorum", 60, build, Kind.ROTATION, Kind.SERVICE_DIES_AT_WORK);
     }
 
     private static Agents sayingThatAllIsWell(Agents agents) {
@@ -80,11 +80,9 @@ class BrokenBuildsTest {
             @Override
             public ProbeReading probe(HostId host, String role, ProbeCall probe, Duration deadline)
                     throws HostAwayException, InterruptedException {
-                return switch (probe.probe()) {
-                    case "member", "readyz" ->
-                            new ProbeReading(role, probe.probe(), true, "", ProbeDetails.NONE);
-                    default -> super.probe(host, role, probe, deadline);
-                };
+                return probe.probe().equals("member")
+                        ? new ProbeReading(role, probe.probe(), true, "", ProbeDetails.NONE)
+                        : super.probe(host, role, probe, deadline);
             }
         };
     }

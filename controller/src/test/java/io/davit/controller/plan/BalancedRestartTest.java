@@ -186,9 +186,10 @@ class BalancedRestartTest {
         assertThat(step(plan, "e1/load-balancer/turn.s1").work())
                 .isEqualTo(new ControllerWork.AwaitTurn(List.of("s1/control-plane/await")));
         assertThat(step(plan, "e1/load-balancer/turn.s1").dependsOn()).isEmpty();
-        assertThat(step(plan, "e1/load-balancer/ready.s1").dependsOn()).isEmpty();
+        assertThat(step(plan, "e1/load-balancer/ready.s1").dependsOn())
+                .containsExactly("e1/load-balancer/drain.s1", "e1/load-balancer/turn.s1");
         assertThat(step(plan, "e1/load-balancer/await.s1").dependsOn())
-                .containsExactly("s1/control-plane/await");
+                .containsExactly("s1/control-plane/await", "e1/load-balancer/ready.s1");
     }
 
     @Test

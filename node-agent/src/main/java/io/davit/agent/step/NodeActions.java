@@ -9,6 +9,7 @@ import io.davit.agent.system.KubeNode;
 import io.davit.agent.system.Printable;
 import io.davit.common.LabelsAndTaints;
 import io.davit.common.LabelsAndTaints.Taint;
+import io.davit.common.Names;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -38,6 +39,7 @@ final class NodeActions {
 
     private static final Duration ANSWER = Duration.ofSeconds(20);
     private static final int CONFLICTS = 5;
+    private static final Duration POLL = Duration.ofMillis(250);
 
     private final StepContext work;
     private final KubeApi api;
@@ -222,7 +224,33 @@ final class NodeActions {
         if (answer.status() != 404) {
             need(answer, "delete node " + name);
         }
+        awaitGone();
         return Optional.of("deleted node " + name + " (uid " + uid + ") and its password");
+    }
+
+    /**
+     * A finalizer of K3s keeps the object until the server with the lease "k3s" has seen it: 45 s
+     * and more where that is the dead one. A k3s that starts under this name meanwhile takes the
+     * old object for its own, and is left with one that is never initialised (seen with v1.34.1).
+     */
+    private void awaitGone() throws StepEnded, IOException, InterruptedException {
+        for (var node = node(); node.isPresent(); node = node()) {
+            String why =
+                    "node %s is deleted, and kept by its finalizers %s"
+                            .formatted(
+                                    name,
+                                    Names.printable(
+                                            node.get().at("/metadata/finalizers").toString()));
+            work.endIfCancelled(why);
+            if (work.overdue()) {
+                throw StepEnded.blocked(
+                        why,
+                        "mend whose they are, or take them out (kubectl edit node %s); then apply again"
+                                .formatted(name));
+            }
+            work.progress(why);
+            work.pause(POLL);
+        }
     }
 
     private Optional<String> forgetPassword() throws StepEnded, InterruptedException {

@@ -45,6 +45,11 @@ class NodeActionsTest {
         int revision = 1;
         boolean secret = true;
 
+        /** For so many looks after its deletion a finalizer keeps it. */
+        int lingers;
+
+        boolean ending;
+
         /** What else the object has, as an API server would keep it. */
         JsonNode labels = JSON.createObjectNode();
 
@@ -83,6 +88,7 @@ class NodeActionsTest {
         synchronized Answer answer(Request request) {
             String what = request.method() + " " + request.path();
             if (what.equals("GET /api/v1/nodes/w1")) {
+                there &= !ending || lingers-- > 0;
                 return there ? new Answer(200, node()) : new Answer(404, "{}");
             }
             if (what.equals("PATCH /api/v1/nodes/w1")) {
@@ -94,7 +100,8 @@ class NodeActionsTest {
                 if (!uid.equals(wanted)) {
                     return new Answer(409, "{\"message\":\"the uid in the precondition\"}");
                 }
-                there = false;
+                there = lingers > 0;
+                ending = true;
                 return new Answer(200, "{}");
             }
             if (request.path().endsWith("/secrets/w1.node-password.k3s")) {
@@ -359,6 +366,16 @@ class NodeActionsTest {
         assertThat(act("node-delete", Map.of()).hasChanged()).isTrue();
         assertThat(server.there).isFalse();
         assertThat(server.secret).isFalse();
+    }
+
+    @Test
+    void aDeletionIsDoneOnlyWhenNoFinalizerKeepsTheNode() throws Exception {
+        server.lingers = Integer.MAX_VALUE;
+        assertThat(act("node-delete", Map.of()).getBlocked().getWhy()).contains("finalizers");
+
+        server.lingers = 20;
+        assertThat(act("node-delete", Map.of()).hasChanged()).isTrue();
+        assertThat(server.there).isFalse();
     }
 
     @Test

@@ -154,9 +154,7 @@ final class Established {
 
     private void dataDirectoryIsThere(Member member, MemberWork work) {
         var host = context.host(member.host());
-        boolean gone =
-                work.service().change() == Change.START
-                        && !hasData(member);
+        boolean gone = work.service().change() == Change.START && !hasData(member);
         if (gone) {
             draft.block(
                     Blocker.of(
@@ -168,14 +166,25 @@ final class Established {
     }
 
     /** The way on: without a quorum nobody leaves, and nobody joins. */
-private String withoutData() {
-long lost = membership.staying().stream().filter(it -> context.host(it.host()).here() && !hasData(it)).count();
-return 2 * lost >= etcd.members().size() ? "too few members have theirs: davit etcd restore SNAPSHOT" : "take the role etcd from this host, apply, and give it back: it joins as a new member";
-}
+    private String withoutData() {
+        long lost =
+                membership.staying().stream()
+                        .filter(it -> context.host(it.host()).here() && !hasData(it))
+                        .count();
+        return 2 * lost >= etcd.members().size()
+                ? "too few members have theirs: davit etcd restore SNAPSHOT"
+                : "take the role etcd from this host, apply, and give it back: it joins as a new"
+                        + " member";
+    }
 
-private boolean hasData(Member member) { return context.host(member.host()).inventory(MemberWork.ROLE).dataDirectories().contains(member.dataDirectory()); }
+    private boolean hasData(Member member) {
+        return context.host(member.host())
+                .inventory(MemberWork.ROLE)
+                .dataDirectories()
+                .contains(member.dataDirectory());
+    }
 
-/** A restart into data of before a restore would begin a second history. */
+    /** A restart into data of before a restore would begin a second history. */
     private void dataAreThoseOfToday(Member member) {
         var host = context.host(member.host());
         host.inventory(MemberWork.ROLE)
