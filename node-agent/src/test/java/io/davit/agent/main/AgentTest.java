@@ -163,7 +163,7 @@ final class AgentTest {
         controller.certificatesEndIn = Duration.ofHours(-1);
         controller.refusing = true;
         try (var _ = new Running(HERE)) {
-            passUntil(() -> onDisk().isPresent());
+            passUntil(() -> Files.exists(state.resolve("identity/host")));
         }
         controller.certificatesEndIn = Duration.ofDays(365);
         Path host = state.resolve("identity/host");

@@ -292,7 +292,8 @@ final class Established {
                     + " with --replace "
                     + host;
         }
-        if (context.hosts(Role.ETCD).size() == 1) {
+        if (context.hosts(Role.ETCD).size() == 1
+                || noServerServes() && membership.staying().isEmpty()) {
             return "another machine takes its place: apply with --replace " + host;
         }
         return noServerServes()
