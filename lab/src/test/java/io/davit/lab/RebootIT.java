@@ -149,6 +149,7 @@ class RebootIT {
             cluster.davit("hosts", "reboot", "--needed", "--yes", "--detach").ok();
             assertThat(ended().path("state").asString()).endsWith("DONE");
             JsonNode noticed = client.noticed("reboot of ten hosts");
+            noticed.path("failures").forEach(System.out::println);
             assertThat(noticed.path("failures").size())
                     .as(noticed.toString())
                     .isLessThanOrEqualTo(1);

@@ -232,6 +232,10 @@ final class Established {
             MemberChanges.withoutQuorum(context, etcd.members()).ifPresent(draft::block);
             return false;
         }
+        // a member that has lost the others runs on, and it may be only their agents that are away
+        MemberChanges.withoutQuorum(context, etcd.members())
+                .filter(_ -> context.nodes().isEmpty())
+                .ifPresent(it -> draft.warn("it seems that " + it.cause() + "; " + it.remedy()));
         var against = new ArrayList<Blocker>();
         var members = new ArrayList<>(etcd.members());
         for (Member member : membership.lost()) {
