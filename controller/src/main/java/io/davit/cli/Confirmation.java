@@ -23,6 +23,26 @@ final class Confirmation {
     }
 
     /**
+     * Whether a plan may be carried out that a person sees whole, unless they have said {@code
+     * --yes}.
+     *
+     * @param word what a person types to approve
+     * @param what they approve: "hosts reboot"
+     */
+    static boolean ofPlan(Output out, Plan plan, boolean yes, String word, String what) {
+        if (yes) {
+            tell(out, plan);
+            return true;
+        }
+        return approved(
+                out,
+                PlanText.of(plan).stripTrailing(),
+                word,
+                "nobody has approved that " + what,
+                "say --yes");
+    }
+
+    /**
      * Whether a change may begin by which hosts go, or something may break.
      *
      * @param word what a person types to approve

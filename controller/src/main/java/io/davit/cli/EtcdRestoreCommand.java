@@ -2,7 +2,6 @@ package io.davit.cli;
 
 import io.davit.cli.client.Connection;
 import io.davit.cli.client.ExitCode;
-import io.davit.cli.view.PlanText;
 import io.davit.proto.operator.v1.ChangeResponse;
 import io.davit.proto.operator.v1.Plan;
 import io.davit.proto.operator.v1.RestoreSnapshotRequest;
@@ -78,23 +77,12 @@ final class EtcdRestoreCommand implements Callable<Integer> {
         var answer = ask(controller, "");
         if (answer.hasNeedsApproval()) {
             Plan plan = answer.getNeedsApproval();
-            if (yes) {
-                Confirmation.tell(out, plan);
-            } else if (!isApproved(out, plan)) {
+            if (!Confirmation.ofPlan(out, plan, yes, plan.getCluster(), "data are lost")) {
                 return ExitCode.FAILED;
             }
             answer = ask(controller, plan.getDigest());
         }
         return new ClusterChange(controller, out, start, yes, "", "").show(answer);
-    }
-
-    private static boolean isApproved(Output out, Plan plan) {
-        return Confirmation.approved(
-                out,
-                PlanText.of(plan).stripTrailing(),
-                plan.getCluster(),
-                "nobody has approved that data are lost",
-                "say --yes");
     }
 
     private ChangeResponse ask(Connection controller, String planDigest) {

@@ -3,7 +3,6 @@ package io.davit.cli;
 import io.davit.cli.client.CliException;
 import io.davit.cli.client.Connection;
 import io.davit.cli.client.ExitCode;
-import io.davit.cli.view.PlanText;
 import io.davit.proto.operator.v1.ChangeResponse;
 import io.davit.proto.operator.v1.Host;
 import io.davit.proto.operator.v1.ListHostsRequest;
@@ -85,9 +84,7 @@ final class HostsRebootCommand implements Callable<Integer> {
         var answer = ask(controller, request, "");
         if (answer.hasNeedsApproval()) {
             Plan plan = answer.getNeedsApproval();
-            if (yes) {
-                Confirmation.tell(out, plan);
-            } else if (!isApproved(out, plan)) {
+            if (!Confirmation.ofPlan(out, plan, yes, "yes", "hosts reboot")) {
                 return ExitCode.FAILED;
             }
             answer = ask(controller, request, plan.getDigest());
@@ -99,15 +96,6 @@ final class HostsRebootCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         return new ClusterChange(controller, out, start, yes, "", "").show(answer);
-    }
-
-    private static boolean isApproved(Output out, Plan plan) {
-        return Confirmation.approved(
-                out,
-                PlanText.of(plan).stripTrailing(),
-                "yes",
-                "nobody has approved that hosts reboot",
-                "say --yes");
     }
 
     private static ChangeResponse ask(

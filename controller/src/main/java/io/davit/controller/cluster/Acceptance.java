@@ -294,7 +294,7 @@ public final class Acceptance {
     private static void oweRotation(Transaction transaction, AcceptedCluster before, String name) {
         HostId machine = before.bindings().host(name).orElseThrow();
         var roles = before.bindings().roles().getOrDefault(name, List.of());
-        boolean server = roles.contains(Role.CONTROL_PLANE) || roles.contains(Role.ETCD);
+        boolean server = roles.stream().anyMatch(Role::knowsServerCredentials);
         if (isEvicted(transaction, machine) && (server || roles.contains(Role.WORKER))) {
             ClusterMaterial.owe(transaction, before.record().cluster(), machine, server);
         }

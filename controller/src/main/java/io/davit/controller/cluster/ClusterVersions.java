@@ -10,7 +10,6 @@ import io.davit.controller.plan.RunningVersions;
 import io.davit.controller.release.EtcdVersion;
 import io.davit.controller.release.K3sVersion;
 import io.davit.controller.release.KnownReleases;
-import io.davit.controller.release.Span;
 import io.davit.controller.release.UpgradePath;
 import io.davit.controller.release.Versions;
 import io.davit.controller.spec.DefaultVersions;
@@ -24,7 +23,6 @@ import io.davit.controller.versions.EtcdReleases;
 import io.davit.controller.versions.K3sReleases;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -109,21 +107,13 @@ public final class ClusterVersions {
         var servers = running.ofServers();
         boolean leaps =
                 servers.filter(it -> it.oldest().minor() + 1 < wanted.k3s().minor()).isPresent();
-        var path =
-                new ArrayList<>(
-                        UpgradePath.of(
-                                servers,
-                                running.ofMembers(),
-                                wanted,
-                                leaps ? k3sReleases.overview().known() : KnownReleases.NONE,
-                                etcdReleases::offered));
-        var etcd = running.ofMembers().map(Span::newest).orElse(path.getFirst().etcd());
-        // an upgrade that ended among the workers: else each attempt would take the servers further
-        servers.filter(it -> it.oldest().minor() == it.newest().minor())
-                .map(Span::newest)
-                .filter(it -> it.minor() < wanted.k3s().minor() && running.anyWorkerBehind(it))
-                .ifPresent(it -> path.addFirst(new Versions(it, etcd)));
-        return path;
+        return UpgradePath.of(
+                servers,
+                running.ofMembers(),
+                running::anyWorkerBehind,
+                wanted,
+                leaps ? k3sReleases.overview().known() : KnownReleases.NONE,
+                etcdReleases::offered);
     }
 
     /** A rule that is newer than a running cluster refuses no file that says the same as before. */

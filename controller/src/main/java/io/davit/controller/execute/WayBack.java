@@ -99,7 +99,6 @@ public final class WayBack {
 
     /** Also when all members have had their turns. */
     private static boolean goesBack(List<StepRecord> etcd) {
-
         return version(etcd)
                 .flatMap(EtcdVersion::parse)
                 .flatMap(now -> replaced(etcd).filter(now::goesBackTo))

@@ -32,6 +32,8 @@ final class K3sUpgradeRules {
     /** How many minor versions a kubelet may be older than an API server. */
     private static final int OLDEST_KUBELET = 3;
 
+    private static final String ONLY_WHERE = "it is away, and k3s gets another version only where ";
+
     private final PlanContext context;
     private final PlanBuilder draft;
     private final RunningVersions running;
@@ -155,14 +157,8 @@ final class K3sUpgradeRules {
 
     /** One that comes back would have an API server that is older than kubelets. */
     private void awayServers() {
-        context.hosts(Role.CONTROL_PLANE).stream()
-                .filter(host -> !host.here())
-                .forEach(host ->
-                        draft.block(
-                                host.missed(
-                                        Role.CONTROL_PLANE,
-                                        "it is away, and k3s gets another version only where all"
-                                                + " servers are here")));
+        context.missed(Role.CONTROL_PLANE, ONLY_WHERE + "all servers are here")
+                .forEach(draft::block);
     }
 
     /** They serve until workers are done, and would be older than the kubelets by then. */
@@ -187,14 +183,8 @@ final class K3sUpgradeRules {
 
     /** Later it is the upgrade's own work that is not finished. */
     private void wellBefore(K3sVersion ofServers) {
-        context.hosts(Role.ETCD).stream()
-                .filter(host -> !host.here())
-                .forEach(host ->
-                        draft.block(
-                                host.missed(
-                                        Role.ETCD,
-                                        "it is away, and k3s gets another version only where all"
-                                                + " members of etcd are here")));
+        context.missed(Role.ETCD, ONLY_WHERE + "all members of etcd are here")
+                .forEach(draft::block);
         if (context.nodes().isEmpty()) {
             draft.block(
                     Blocker.of(

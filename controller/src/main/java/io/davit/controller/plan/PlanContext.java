@@ -221,4 +221,12 @@ public record PlanContext(
     public Content.SecretRef secret(String name) {
         return new Content.SecretRef(name, material.version(name));
     }
+
+    /** For each host of a role that is away: that it is missed for this cause, and what to do. */
+    List<Blocker> missed(Role role, String cause) {
+        return hosts(role).stream()
+                .filter(host -> !host.here())
+                .map(host -> host.missed(role, cause))
+                .toList();
+    }
 }

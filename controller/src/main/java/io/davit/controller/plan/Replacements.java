@@ -82,7 +82,7 @@ final class Replacements {
         var least = input.approval().leastVersions();
         return least.agentToken() > 0
                 && (least.serverCredentials() > 0
-                        || !spec.has(Role.CONTROL_PLANE) && !spec.has(Role.ETCD));
+                        || spec.roles().stream().noneMatch(Role::knowsServerCredentials));
     }
 
     /** No other that has come up is here. */

@@ -67,7 +67,7 @@ final class ServerRotation {
     }
 
     private static boolean knows(BoundHost host) {
-        return host.has(Role.CONTROL_PLANE) || host.has(Role.ETCD);
+        return host.spec().roles().stream().anyMatch(Role::knowsServerCredentials);
     }
 
     private boolean isBuilt() {

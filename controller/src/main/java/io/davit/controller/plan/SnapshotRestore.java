@@ -143,14 +143,10 @@ final class SnapshotRestore {
                                                         + host.name())
                                         .at(host.name(), Role.CONTROL_PLANE.text())));
         if (newest.isPresent()) {
-            bound.hosts(Role.WORKER).stream()
-                    .filter(host -> !host.here())
-                    .forEach(host ->
-                            draft.block(
-                                    host.missed(
-                                            Role.WORKER,
-                                            "it is away, and its kubelet would be newer than the"
-                                                    + " API servers")));
+            bound.missed(
+                            Role.WORKER,
+                            "it is away, and its kubelet would be newer than the API servers")
+                    .forEach(draft::block);
         }
         if (bound.here(Role.CONTROL_PLANE).isEmpty()) {
             draft.block(Blocker.of("no control-plane host is here", "bring one back"));

@@ -27,6 +27,7 @@ public final class UpgradePath {
     /**
      * @param servers what they run; empty where they never did, or nobody can tell
      * @param members the same of etcd
+     * @param anyWorkerBehind whether a worker has yet to come to a version that servers run
      * @param known releases of K3s
      * @param offered the patch that can be had of a version's minor version, which is that itself
      *     where nobody knows better
@@ -35,6 +36,7 @@ public final class UpgradePath {
     public static List<Versions> of(
             Optional<Span<K3sVersion>> servers,
             Optional<Span<EtcdVersion>> members,
+            Predicate<K3sVersion> anyWorkerBehind,
             Versions wanted,
             KnownReleases known,
             UnaryOperator<EtcdVersion> offered) {
@@ -42,6 +44,12 @@ public final class UpgradePath {
         var etcd =
                 members.map(it -> etcd(it, wanted.etcd(), offered)).orElse(List.of(wanted.etcd()));
         var path = new ArrayList<Versions>();
+        var etcdNow = members.map(Span::newest).orElse(etcd.getFirst());
+        // an upgrade that ended among the workers: else each attempt would take the servers further
+        servers.filter(it -> it.oldest().minor() == it.newest().minor())
+                .map(Span::newest)
+                .filter(it -> it.minor() < wanted.k3s().minor() && anyWorkerBehind.test(it))
+                .ifPresent(it -> path.add(new Versions(it, etcdNow)));
         for (int stage = 0; stage < Math.max(k3s.size(), etcd.size()); stage++) {
             path.add(
                     new Versions(

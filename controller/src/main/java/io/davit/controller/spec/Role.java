@@ -21,6 +21,11 @@ public enum Role {
         return text;
     }
 
+    /** Whether its hosts can read what only servers may know: those have it, and etcd stores it. */
+    public boolean knowsServerCredentials() {
+        return this == CONTROL_PLANE || this == ETCD;
+    }
+
     public static Optional<Role> of(String text) {
         return Arrays.stream(values()).filter(role -> role.text.equals(text)).findFirst();
     }

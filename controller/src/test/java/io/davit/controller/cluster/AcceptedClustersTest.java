@@ -11,8 +11,6 @@ import io.davit.controller.audit.Change;
 import io.davit.controller.audit.Changes;
 import io.davit.controller.clusterpki.ClusterMaterial;
 import io.davit.controller.enroll.HostBinding;
-import io.davit.controller.enroll.HostRecord;
-import io.davit.controller.enroll.HostState;
 import io.davit.controller.enroll.PoolMember;
 import io.davit.controller.enroll.PoolRecord;
 import io.davit.controller.enroll.Pools;
@@ -218,15 +216,7 @@ class AcceptedClustersTest {
     @Test
     void whoIsBackInTheSpecAfterItWasGivenUpMayKnowWhatTheClusterHas() {
         var material = givenUp(E1, S1, LEFT);
-        changes.make(
-                new Change(ANN, "test", "host/" + E1, ""),
-                transaction -> {
-                    transaction.put(
-                            HostRecord.TABLE,
-                            E1.value(),
-                            ClusterBench.host(E1, HostState.BANNED, "e1"));
-                    return E1;
-                });
+        ClusterBench.ban(changes, E1, "e1");
 
         accept("small", "", "op-1", Map.of("e1", E1, "s1", S1, "s2", LEFT));
 

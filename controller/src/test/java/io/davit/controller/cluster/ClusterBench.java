@@ -201,6 +201,17 @@ public final class ClusterBench implements AutoCloseable {
                 List.of());
     }
 
+    /** Stores that a host is evicted. */
+    public static void ban(Changes changes, HostId id, String hostname) {
+        changes.make(
+                new Change(ANN, "test", "host/" + id, ""),
+                transaction -> {
+                    transaction.put(
+                            HostRecord.TABLE, id.value(), host(id, HostState.BANNED, hostname));
+                    return id;
+                });
+    }
+
     /** Hosts of this state; none are enrolled, tests store those that they need. */
     public Hosts hosts() {
         var random = new SecureRandom();

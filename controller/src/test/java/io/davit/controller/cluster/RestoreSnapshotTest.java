@@ -8,10 +8,7 @@ import io.davit.controller.Specs;
 import io.davit.controller.agentlink.StepOutcome;
 import io.davit.controller.audit.AuditRow;
 import io.davit.controller.audit.AuditTrail;
-import io.davit.controller.audit.Change;
 import io.davit.controller.clusterpki.ClusterMaterial;
-import io.davit.controller.enroll.HostRecord;
-import io.davit.controller.enroll.HostState;
 import io.davit.controller.execute.OperationState;
 import io.davit.controller.observe.NodeState;
 import io.davit.controller.plan.AgentToken;
@@ -197,15 +194,7 @@ class RestoreSnapshotTest {
                         new SecureRandom());
         material.make("small");
         var stolen = id("e2");
-        bench.changes.make(
-                new Change(ClusterBench.ANN, "test", "host/" + stolen, ""),
-                transaction -> {
-                    transaction.put(
-                            HostRecord.TABLE,
-                            stolen.value(),
-                            ClusterBench.host(stolen, HostState.BANNED, "e2"));
-                    return stolen;
-                });
+        ClusterBench.ban(bench.changes, stolen, "e2");
         bench.fleet().evict(stolen);
         bench.fleet().connected(stolen, false);
         bench.fleet().vanish(stolen);

@@ -464,16 +464,8 @@ final class World {
     /** Somebody else has it now: it runs on, and is told nothing any more. */
     void evict(HostId id) {
         gone.add(id);
-        changes.make(
-                new Change(ANN, "test", "host/" + id, ""),
-                transaction -> {
-                    var host = transaction.find(HostRecord.TABLE, id.value()).orElseThrow();
-                    transaction.put(
-                            HostRecord.TABLE,
-                            id.value(),
-                            ClusterBench.host(id, HostState.BANNED, host.description().hostname()));
-                    return id;
-                });
+        var host = records.find(HostRecord.TABLE, id.value()).orElseThrow();
+        ClusterBench.ban(changes, id, host.description().hostname());
         enrolled(id);
         network.cut(id);
     }

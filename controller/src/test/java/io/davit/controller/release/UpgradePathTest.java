@@ -43,6 +43,7 @@ class UpgradePathTest {
         return UpgradePath.of(
                         Span.of(servers.subList(0, 2)),
                         Span.of(members.subList(0, 2)),
+                        _ -> false,
                         new Versions(servers.getLast(), members.getLast()),
                         KNOWN,
                         it -> patch == 0 ? it : new EtcdVersion(it.major(), it.minor(), patch))
@@ -117,7 +118,14 @@ class UpgradePathTest {
     @Test
     void whereNothingRunsThereIsNothingToGoThrough() {
         var wanted = new Versions(k3s("v1.36.1+k3s1"), etcd("3.7.1"));
-        assertThat(UpgradePath.of(Optional.empty(), Optional.empty(), wanted, KNOWN, it -> it))
+        assertThat(
+                        UpgradePath.of(
+                                Optional.empty(),
+                                Optional.empty(),
+                                _ -> false,
+                                wanted,
+                                KNOWN,
+                                it -> it))
                 .containsExactly(wanted);
     }
 }
