@@ -369,6 +369,7 @@
         <configuration>
           <!-- simulated threads have a scheduler of their own; those of machines that died never end, and must not be kept -->
           <argLine>${davit.jvm.args} --add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false -Xmx1g</argLine>
+          <forkCount>2</forkCount>
           <skip>${surefire.skip}</skip>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
