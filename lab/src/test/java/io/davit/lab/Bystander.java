@@ -44,6 +44,12 @@ final class Bystander implements AutoCloseable {
                 cluster.lab, Duration.ofSeconds(60), "api-client.py", cluster.kubeconfig());
     }
 
+    /** The same, but each request takes half a second, so that one is always under way. */
+    static Bystander slowOfApi(ExampleCluster cluster) throws IOException {
+        return new Bystander(
+                cluster.lab, Duration.ofSeconds(60), "api-client.py", cluster.kubeconfig(), "0.5");
+    }
+
     /** Writes into etcd a hundred times a second, at any of these, with the certificate of s1. */
     static Bystander ofEtcd(ExampleCluster cluster, Stream<String> addresses) throws IOException {
         Path certificates = Files.createTempDirectory(cluster.kubeconfig().getParent(), "server");
@@ -64,6 +70,7 @@ final class Bystander implements AutoCloseable {
     JsonNode noticedNothing(String meanwhile) throws IOException, InterruptedException {
         JsonNode noticed = noticed(meanwhile);
         assertThat(noticed.path("failures")).as(noticed.toString()).isEmpty();
+        assertThat(noticed.path("failed_writes")).as(noticed.toString()).isEmpty();
         assertThat(noticed.path("lost")).as(noticed.toString()).isEmpty();
         return noticed;
     }

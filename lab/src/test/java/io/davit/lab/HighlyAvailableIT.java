@@ -221,6 +221,22 @@ class HighlyAvailableIT {
 
     @Test
     @Order(9)
+    void aHolderThatStopsHandsTheVirtualIpOverAndNoRequestFails() throws Exception {
+        String holder = holders().getFirst();
+        try (var client = Bystander.slowOfApi(cluster)) {
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> cluster.kubectl("get", "configmap", "notices").exitCode() == 0);
+            cluster.lab.sh(holder, "systemctl stop keepalived").ok();
+            await().until(() -> !holders().isEmpty());
+            client.noticedNothing("virtual IP handed over");
+            assertThat(cluster.lab.sh(holder, "nft list tables").ok()).doesNotContain("davit");
+        } finally {
+            cluster.lab.sh(holder, "systemctl start keepalived").ok();
+        }
+    }
+
+    @Test
+    @Order(10)
     void theVirtualIpMovesWhenItsHolderDies() throws Exception {
         String holder = holders().getFirst();
         cluster.lab.lab("kill", holder).ok();
@@ -249,7 +265,7 @@ class HighlyAvailableIT {
     }
 
     @Test
-    @Order(10)
+    @Order(11)
     void withoutOneMemberAndOneServerItStillAnswers() throws Exception {
         cluster.lab.exec("e3", "systemctl", "stop", "etcd").ok();
         cluster.lab.exec("s2", "systemctl", "stop", "k3s").ok();
@@ -273,7 +289,7 @@ class HighlyAvailableIT {
     }
 
     @Test
-    @Order(11)
+    @Order(12)
     void aServerThatLosesItsEtcdIsTakenOut() {
         String rule = " OUTPUT -p tcp --dport 2379 -j REJECT --reject-with tcp-reset";
         cluster.lab.sh("s3", "iptables -I" + rule).ok();
@@ -291,7 +307,7 @@ class HighlyAvailableIT {
     }
 
     @Test
-    @Order(12)
+    @Order(13)
     void afterAllThatThereIsNothingToDo() throws Exception {
         var again =
                 cluster.apply(

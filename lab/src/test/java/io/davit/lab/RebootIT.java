@@ -140,7 +140,6 @@ class RebootIT {
         assertThat(boots()).isEqualTo(before);
     }
 
-    /** A request that is under way as the virtual IP moves ends there; it moves once. */
     @Test
     @Order(3)
     void tenHostsBootAnewAndTheApiServesMeanwhile() throws Exception {
@@ -148,12 +147,7 @@ class RebootIT {
         try (var client = Bystander.ofApi(cluster)) {
             cluster.davit("hosts", "reboot", "--needed", "--yes", "--detach").ok();
             assertThat(ended().path("state").asString()).endsWith("DONE");
-            JsonNode noticed = client.noticed("reboot of ten hosts");
-            noticed.path("failures").forEach(System.out::println);
-            assertThat(noticed.path("failures").size())
-                    .as(noticed.toString())
-                    .isLessThanOrEqualTo(1);
-            assertThat(noticed.path("lost")).as(noticed.toString()).isEmpty();
+            client.noticedNothing("reboot of ten hosts");
         }
         allAreWell(before, TEN.hosts());
     }

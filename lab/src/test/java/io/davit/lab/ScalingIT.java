@@ -347,14 +347,7 @@ class ScalingIT {
                 noticed(
                         "control plane 2 → 3, the load balancer with the virtual IP replaced",
                         () -> cluster.apply(spec, "--yes"));
-        var failures = noticed.path("failures");
-        var times =
-                failures.valueStream()
-                        .mapToDouble(it -> Double.parseDouble(it.asString().split(" ", 2)[0]))
-                        .summaryStatistics();
-        double span = failures.isEmpty() ? 0 : times.getMax() - times.getMin();
-        System.out.printf("virtual IP moved: %d failures within %.1f s%n", failures.size(), span);
-        assertThat(span).as(failures.toString()).isLessThan(5);
+        assertThat(noticed.path("failures")).as(noticed.toString()).isEmpty();
         assertThat(cluster.outside.holders(VIRTUAL_IP, BALANCERS)).hasSize(1).doesNotContain("b1");
         assertThat(cluster.outside.backends("b2")).containsOnlyKeys("s1", "s2", "s3");
         assertThat(scaled.nodes()).contains("s2");

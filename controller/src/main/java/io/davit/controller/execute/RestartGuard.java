@@ -12,6 +12,7 @@ import io.davit.controller.health.Watched;
 import io.davit.controller.plan.AgentWork.EnsureService;
 import io.davit.controller.plan.AgentWork.Reboot;
 import io.davit.controller.plan.AgentWork.RunAction;
+import io.davit.controller.plan.ClusterRecord;
 import io.davit.controller.plan.Effect;
 import io.davit.controller.plan.ProbeCall;
 import io.davit.controller.plan.Step;
@@ -39,6 +40,9 @@ import java.util.concurrent.Future;
  * <p>Where the whole cluster stops, nobody is asked: there is nothing to keep.
  *
  * <p>And for a host that boots anew: others must serve in each of its roles.
+ *
+ * <p>A reboot and another version can wait, and may be what has brought the host before down: they
+ * wait until all others of the role serve, whatever a person has allowed.
  *
  * <p>What serves nothing may always be. Else etcd: the quorum guard, on each member's own answer;
  * control plane: another server must be ready, whatever the spec counts. The agent asks its own
@@ -92,9 +96,12 @@ final class RestartGuard {
         if (step.effect() == Effect.STOP) {
             return forbidsLeaving(cluster, step.hostId().orElseThrow());
         }
-        return step.role().equals(Role.ETCD.text())
-                ? forbidsMember(cluster, step.hostId().orElseThrow(), service.allowDowntime())
-                : forbidsServer(cluster, step.hostId().orElseThrow(), service.allowDowntime());
+        Role role = Role.of(step.role()).orElseThrow();
+        HostId host = step.hostId().orElseThrow();
+        // a unit's program is the input of the same name
+        return service.restartBecause().contains(service.unit())
+                ? forbidsTurn(cluster, host, role, service.allowDowntime())
+                : forbidsRestart(cluster, host, role, service.allowDowntime());
     }
 
     /** Why this host must not boot anew now; empty when it may. */
@@ -104,17 +111,89 @@ final class RestartGuard {
             var why =
                     !cluster.bindings().hosts(cluster.spec().cluster(), role).contains(host)
                             ? Optional.<StepOutcome>empty()
-                            : switch (role) {
-                                case ETCD -> forbidsMember(cluster, host, allowDowntime);
-                                case LOAD_BALANCER -> forbidsBalancer(cluster, host, allowDowntime);
-                                case CONTROL_PLANE -> forbidsServer(cluster, host, allowDowntime);
-                                case WORKER -> Optional.<StepOutcome>empty();
-                            };
+                            : forbidsTurn(cluster, host, role, allowDowntime);
             if (why.isPresent()) {
                 return why;
             }
         }
         return Optional.empty();
+    }
+
+    private Optional<StepOutcome> forbidsTurn(
+            AcceptedCluster cluster, HostId host, Role role, boolean allowDowntime)
+            throws InterruptedException {
+        for (String probe : servingProbes(cluster, role)) {
+            var down = otherThatIsDown(cluster, host, role, probe);
+            if (down.isPresent()) {
+                return Optional.of(
+                        new StepOutcome.Retry(
+                                READING,
+                                "%s, and no other %s host goes meanwhile"
+                                        .formatted(down.get(), role)));
+            }
+        }
+        return forbidsRestart(cluster, host, role, allowDowntime);
+    }
+
+    private Optional<StepOutcome> forbidsRestart(
+            AcceptedCluster cluster, HostId host, Role role, boolean allowDowntime)
+            throws InterruptedException {
+        if (role == Role.ETCD) {
+            return forbidsMember(cluster, host, allowDowntime);
+        }
+        for (String probe : servingProbes(cluster, role)) {
+            var why = forbidsLast(cluster, host, role, probe, allowDowntime);
+            if (why.isPresent()) {
+                return why;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Those that succeed on a host which can stand in for another of the role. */
+    private static List<String> servingProbes(AcceptedCluster cluster, Role role) {
+        return switch (role) {
+            case ETCD -> List.of("health");
+            case LOAD_BALANCER ->
+                    cluster.spec().cluster().endpoint().virtualIp().isEmpty()
+                            ? List.of("haproxy-serving")
+                            : List.of("haproxy-serving", "keepalived-serving");
+            case CONTROL_PLANE -> List.of(Watched.READYZ);
+            case WORKER -> List.of();
+        };
+    }
+
+    /** In words; nobody for a host that is down itself, whose turn makes nothing worse. */
+    private Optional<String> otherThatIsDown(
+            AcceptedCluster cluster, HostId host, Role role, String probe)
+            throws InterruptedException {
+        var readings = read(cluster, role, ProbeCall.of(probe));
+        var own = readings.get(host);
+        if (own != null && !own.ok()) {
+            return Optional.empty();
+        }
+        for (HostSpec other : cluster.spec().cluster().hosts(role)) {
+            var id =
+                    cluster.bindings()
+                            .host(other.name())
+                            .filter(it ->
+                                    !it.equals(host)
+                                            && hasServed(cluster.record(), role, other.name(), it));
+            var reading = id.map(readings::get);
+            if (id.isPresent() && reading.filter(ProbeReading::ok).isEmpty()) {
+                return Optional.of(
+                        other.name()
+                                + reading.map(it -> " does not serve (" + it.error() + ")")
+                                        .orElse(" is away"));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean hasServed(ClusterRecord record, Role role, String name, HostId host) {
+        return role == Role.ETCD
+                ? record.etcd().members().stream().anyMatch(it -> it.hostId().equals(host))
+                : record.hasJoined(role.text(), name, host);
     }
 
     private Optional<StepOutcome> forbidsMember(
@@ -177,17 +256,7 @@ final class RestartGuard {
     /** Why this server must not be taken away now; empty when it may. */
     Optional<StepOutcome> forbidsServer(AcceptedCluster cluster, HostId host, boolean allowDowntime)
             throws InterruptedException {
-        return forbidsLast(cluster, host, Role.CONTROL_PLANE, Watched.READYZ, allowDowntime);
-    }
-
-    private Optional<StepOutcome> forbidsBalancer(
-            AcceptedCluster cluster, HostId host, boolean allowDowntime)
-            throws InterruptedException {
-        var why = forbidsLast(cluster, host, Role.LOAD_BALANCER, "haproxy-serving", allowDowntime);
-        return why.isPresent() || cluster.spec().cluster().endpoint().virtualIp().isEmpty()
-                ? why
-                : forbidsLast(
-                        cluster, host, Role.LOAD_BALANCER, "keepalived-serving", allowDowntime);
+        return forbidsRestart(cluster, host, Role.CONTROL_PLANE, allowDowntime);
     }
 
     private Optional<StepOutcome> forbidsLast(

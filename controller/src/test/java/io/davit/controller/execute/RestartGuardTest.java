@@ -18,18 +18,23 @@ import io.davit.controller.plan.Bindings;
 import io.davit.controller.plan.ClusterRecord;
 import io.davit.controller.plan.Deadlines;
 import io.davit.controller.plan.Effect;
+import io.davit.controller.plan.EtcdState;
 import io.davit.controller.plan.ProbeCall;
 import io.davit.controller.plan.Reason;
 import io.davit.controller.plan.Step;
 import io.davit.controller.spec.ClusterSpec.HostSpec;
+import io.davit.controller.spec.Role;
 import io.davit.controller.spec.ValidSpec;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RestartGuardTest {
 
@@ -125,7 +130,41 @@ class RestartGuardTest {
         assertThat(forbids("s1", "control-plane", false)).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"s, control-plane, k3s", "e, etcd, etcd"})
+    void anotherVersionAndARebootWaitForAllOthersWhateverIsAllowed(
+            String kind, String role, String program) throws InterruptedException {
+        Function<String, ProbeReading> well = it -> kind.equals("e") ? member(it, true) : ready();
+        var guard = new RestartGuard(new Answering());
+        answers.put(kind + 2, well.apply(kind + 2));
+        answers.put(kind + 3, well.apply(kind + 3));
+
+        for (String state : List.of("1 is away", "1 does not serve (connection refused)")) {
+            assertThat(
+                            List.of(
+                                    forbids(kind + 3, role, program, true),
+                                    guard.forbidsReboot(cluster(), id(kind + 3), true)))
+                    .allSatisfy(it ->
+                            assertThat(it)
+                                    .containsInstanceOf(StepOutcome.Retry.class)
+                                    .get()
+                                    .asString()
+                                    .contains(kind + state));
+            answers.put(kind + 1, refusing(role));
+        }
+        assertThat(forbids(kind + 1, role, program, false)).as("it is down itself").isEmpty();
+
+        answers.put(kind + 1, well.apply(kind + 1));
+        assertThat(forbids(kind + 3, role, program, false)).isEmpty();
+    }
+
     private Optional<StepOutcome> forbids(String host, String role, boolean allowDowntime)
+            throws InterruptedException {
+        return forbids(host, role, "x", allowDowntime);
+    }
+
+    private Optional<StepOutcome> forbids(
+            String host, String role, String because, boolean allowDowntime)
             throws InterruptedException {
         String unit = role.equals("etcd") ? "etcd" : "k3s";
         var step =
@@ -135,7 +174,7 @@ class RestartGuardTest {
                                         unit,
                                         Desired.RUNNING,
                                         Map.of(),
-                                        List.of("x"),
+                                        List.of(because),
                                         allowDowntime),
                                 new Reason(Reason.Why.INPUTS_CHANGED, "x"),
                                 Deadlines.SERVICE)
@@ -146,10 +185,23 @@ class RestartGuardTest {
 
     private static AcceptedCluster cluster() {
         var bindings = Bindings.none();
+        var record = ClusterRecord.fresh(SPEC.cluster().name(), 1);
         for (HostSpec spec : SPEC.cluster().hosts()) {
             bindings = bindings.with(spec.name(), id(spec.name()));
+            for (Role role : spec.roles()) {
+                record = record.withJoined(role.text(), spec.name(), id(spec.name()));
+            }
         }
-        return new AcceptedCluster(SPEC, bindings, ClusterRecord.fresh(SPEC.cluster().name(), 1));
+        var members =
+                SPEC.cluster().hosts(Role.ETCD).stream()
+                        .map(it ->
+                                new EtcdState.Member(
+                                        it.name(), id(it.name()), it.address(), "data"))
+                        .toList();
+        return new AcceptedCluster(
+                SPEC,
+                bindings,
+                record.withEtcd(new EtcdState.Bootstrapping("one", "token", members).done()));
     }
 
     private static HostId id(String name) {

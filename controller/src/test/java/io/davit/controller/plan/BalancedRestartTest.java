@@ -314,4 +314,19 @@ class BalancedRestartTest {
     private static Step step(Plan plan, String id) {
         return plan.steps().stream().filter(s -> s.id().equals(id)).findFirst().orElseThrow();
     }
+
+    @Test
+    void theOnlyLoadBalancerRestartsOnlyIfSomebodyAcceptsIt() {
+        var bench = new Bench(Specs.of(1, 2, 0, 1, false), 5);
+        bench.run(bench.plan(), Integer.MAX_VALUE);
+        bench.fleet.restartWanted(bench.id("e1"), "load-balancer", "haproxy");
+
+        assertThat(bench.plan().blockers())
+                .singleElement()
+                .satisfies(why -> assertThat(why.remedy()).contains("--allow-downtime"));
+
+        bench.allowDowntime = true;
+        assertThat(bench.run(bench.plan(), Integer.MAX_VALUE)).isEmpty();
+        assertThat(bench.plan().converged()).isTrue();
+    }
 }

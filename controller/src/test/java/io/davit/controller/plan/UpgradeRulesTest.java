@@ -36,6 +36,9 @@ class UpgradeRulesTest {
     private static final String NEW = "v1.34.1+k3s1";
     private static final String ETCD = "3.6.14";
 
+    /** Causes that a person may say yes to. */
+    private static final String ASKED_ABOUT = ".*(clients asked|Traefik|may never leave).*";
+
     /**
      * A cluster that was well, what is wrong with it or with the next file, and what is said.
      *
@@ -338,7 +341,12 @@ class UpgradeRulesTest {
                         assertThat(why.cause()).contains(planted.cause());
                         assertThat(why.remedy()).contains(planted.remedy());
                     });
-            found++;
+            if (!planted.remedy().isEmpty() && !planted.cause().matches(ASKED_ABOUT)) {
+                assertThat(looked(bench).blockers())
+                        .as("refused: %s", planted)
+                        .anyMatch(it -> it.cause().contains(planted.cause()));
+            }
+            found += planted.cause().startsWith("not looked for") ? 0 : 1;
         }
         System.out.printf("upgrade: %d planted breakages found%n", found);
         assertThat(found).isGreaterThanOrEqualTo(30);

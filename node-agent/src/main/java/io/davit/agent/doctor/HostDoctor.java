@@ -92,6 +92,9 @@ public final class HostDoctor {
         }
         roleChecks.room(seen, wanted);
         roleChecks.packages(wanted);
+        if (wanted.stream().anyMatch(it -> it.role().equals("load-balancer"))) {
+            roleChecks.nft();
+        }
         if (wanted.stream().anyMatch(RoleChecks::runsK3s)) {
             roleChecks.vxlan();
         }

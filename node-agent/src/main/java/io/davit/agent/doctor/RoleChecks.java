@@ -138,6 +138,17 @@ final class RoleChecks {
         }
     }
 
+    /** What keepalived's unit needs to hand a virtual IP over. */
+    void nft() throws InterruptedException {
+        boolean there = reader.run("nft", "--version").startsWith("nftables");
+        found.prefer(
+                there,
+                "nft",
+                there ? "is there" : "there is none",
+                "apt-get install nftables; else requests under way fail when a load balancer hands"
+                        + " a virtual IP over");
+    }
+
     /** The port of the pods' network. */
     void vxlan() {
         String suffix = ":%04X".formatted(VXLAN);

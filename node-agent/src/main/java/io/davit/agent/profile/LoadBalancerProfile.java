@@ -16,6 +16,7 @@ final class LoadBalancerProfile {
     static final String SERVER_CA = "/etc/haproxy/davit-server-ca.crt";
     static final String CHECK_CERTIFICATE = "/etc/haproxy/davit-check.pem";
     static final String SOCKET = "/run/haproxy/admin.sock";
+    private static final String KEEPALIVED_CONFIG = "/etc/keepalived/keepalived.conf";
 
     /** Gone with a reboot, after which nobody has seen any server. */
     static final String SERVER_STATE = "/run/davit-haproxy-servers";
@@ -37,17 +38,33 @@ final class LoadBalancerProfile {
             """
                     .formatted(SERVER_STATE);
 
-    /** systemd stops it before HAProxy: a host that shuts down gives the address away first. */
+    /**
+     * systemd stops it before HAProxy: a host that shuts down gives the address away first. Before
+     * that, its holder hears no new connection for a moment, in which requests under way end: the
+     * next holder would reset them. Who is not heard dials again after 1 and 3 s (RFC 6298), and
+     * meets the next one, which takes less than a second (RFC 3768, skew time). The rule runs out
+     * by itself; without nft the address moves at once.
+     */
     private static final String KEEPALIVED =
             """
             [Unit]
-            After=haproxy.service
+            After=haproxy.service nftables.service
             StartLimitIntervalSec=0
 
             [Service]
+            ExecStop=-/bin/sh -c '[ -n "$$MAINPID" ] && \\
+              held=$$(grep -om1 "[0-9.]*/32" %s | cut -d/ -f1) && \\
+              ip -o address | grep -qF " $$held/32 " && \\
+              nft "table ip davit-handover { \\
+                set held { type ipv4_addr; timeout 5s; elements = { $$held }; }; \\
+                chain input { type filter hook input priority 0; \\
+                  ip daddr @held tcp flags & (syn | ack) == syn drop; }; }" && \\
+              sleep 1.5'
+            ExecStopPost=-/bin/sh -c 'nft delete table ip davit-handover 2>/dev/null'
             Restart=always
             RestartSec=2
-            """;
+            """
+                    .formatted(KEEPALIVED_CONFIG);
 
     /**
      * Short requests end within these seconds; watches and logs never do, and are not waited for.
@@ -99,7 +116,7 @@ final class LoadBalancerProfile {
                                 Validators::certificates),
                         Slot.of(
                                 "load-balancer.keepalived-config",
-                                "/etc/keepalived/keepalived.conf",
+                                KEEPALIVED_CONFIG,
                                 0640,
                                 "root",
                                 "root",
@@ -138,8 +155,7 @@ final class LoadBalancerProfile {
                 .watched(
                         SERVING,
                         new Probe.HaproxyBackends("backends", SOCKET, BACKEND),
-                        new Probe.VirtualIp(
-                                "virtual-ip", "keepalived", "/etc/keepalived/keepalived.conf"))
+                        new Probe.VirtualIp("virtual-ip", "keepalived", KEEPALIVED_CONFIG))
                 .build();
     }
 

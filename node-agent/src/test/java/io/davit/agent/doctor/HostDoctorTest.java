@@ -51,6 +51,7 @@ final class HostDoctorTest {
                 "Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask\n"
                         + "eth0\t00000000\t0100A8C0\t0003\t0\t0\t0\t00000000\n");
         host.write("/proc/swaps", "Filename\tType\tSize\tUsed\tPriority\n");
+        answers(List.of("nft", "--version"), "nftables v1.0.6\n");
         answers(List.of("systemctl", "--version"), "systemd 252 (252.39)\n");
         answers(List.of("timedatectl"), "yes\n");
         answers(List.of("apt-cache"), "haproxy:\n  Installed: (none)\n  Candidate: 2.6.12\n");
@@ -302,5 +303,13 @@ final class HostDoctorTest {
     void aPackageThatNoSourceHasFails() throws Exception {
         answers(List.of("apt-cache"), "keepalived:\n  Candidate: (none)\n");
         fails("package keepalived", "no source of apt has it");
+    }
+
+    @Test
+    void aLoadBalancerWithoutNftIsToldWhatItLacks() throws Exception {
+        answers(List.of("nft", "--version"), "");
+
+        warns("nft", "there is none");
+        assertThat(of("nft", "worker")).isEmpty();
     }
 }

@@ -113,6 +113,14 @@ public final class LoadBalancerRole implements LoadBalancerPlanner {
                 .isPresent();
     }
 
+    /** Of a restart, which only another text of the unit needs. */
+    private static Downtime downtime(PlanContext context) {
+        return new Downtime(
+                context.here(Role.LOAD_BALANCER).size() == 1,
+                "the Kubernetes API is away while its only load balancer restarts",
+                "no other load balancer is here");
+    }
+
     private static boolean joined(PlanContext context, BoundHost host) {
         return context.record().hasJoined(ROLE, host.name(), host.id());
     }
@@ -154,7 +162,7 @@ public final class LoadBalancerRole implements LoadBalancerPlanner {
                         work,
                         HAPROXY,
                         Set.of(SERVER_CA.slot(), CHECK_CLIENT, HAPROXY_CONFIG.slot()));
-        var moved = haproxy.draft(joined, Downtime.NONE, after).isPresent();
+        var moved = haproxy.draft(joined, downtime(context), after).isPresent();
         if (virtual) {
             moved |= keepalived(context, draft, host, joined, after);
         }
@@ -228,7 +236,7 @@ public final class LoadBalancerRole implements LoadBalancerPlanner {
                         .filter(draft::has)
                         .toList());
         return ServiceWork.reloading(work, KEEPALIVED, Set.of(KEEPALIVED_CONFIG.slot()))
-                .draft(joined, Downtime.NONE, after)
+                .draft(joined, downtime(context), after)
                 .isPresent();
     }
 

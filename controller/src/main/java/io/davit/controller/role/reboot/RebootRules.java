@@ -25,6 +25,7 @@ final class RebootRules {
         for (Role role : Role.values()) {
             oneAtATime(context, hosts, role, draft);
         }
+        reachedByName(context, hosts, draft);
         for (BoundHost host : hosts) {
             for (Role role : host.ownRoles()) {
                 alone(context, host, role)
@@ -37,6 +38,23 @@ final class RebootRules {
                                                                 + " this host out")
                                                 .at(host.name(), role.text())));
             }
+        }
+    }
+
+    /** Without a virtual IP it is somebody else who sends clients to the hosts in front. */
+    private static void reachedByName(
+            PlanContext context, List<BoundHost> hosts, PlanBuilder draft) {
+        var front =
+                context.hosts(Role.LOAD_BALANCER).isEmpty()
+                        ? Role.CONTROL_PLANE
+                        : Role.LOAD_BALANCER;
+        var names = hosts.stream().filter(it -> it.has(front)).map(BoundHost::name).toList();
+        if (context.spec().endpoint().virtualIp().isEmpty()
+                && context.hosts(front).size() > 1
+                && !names.isEmpty()) {
+            draft.warn(
+                    "clients that come to %s by endpoint.names fail while it boots, unless they try another address or your own load balancer does"
+                            .formatted(String.join(", ", names)));
         }
     }
 

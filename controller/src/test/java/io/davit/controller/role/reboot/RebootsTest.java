@@ -202,4 +202,16 @@ final class RebootsTest {
         ask(bench, List.of("e2", "w1"));
         assertThat(bench.plan().blockers()).isEmpty();
     }
+
+    @Test
+    void whoSendsClientsToLoadBalancersByANameIsToldThatDavitCannotKeepThemAway() {
+        var named =
+                Specs.read(
+                        Specs.HA.replace("virtualIp: 198.18.0.100", "names: [api.example.test]"));
+
+        assertThat(asked(named).plan().warnings())
+                .anyMatch(it -> it.contains("clients that come to e1, e2"));
+        assertThat(asked(Specs.ha()).plan().warnings())
+                .noneMatch(it -> it.contains("clients that come"));
+    }
 }
