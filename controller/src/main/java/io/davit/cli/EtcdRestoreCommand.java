@@ -44,7 +44,7 @@ final class EtcdRestoreCommand implements Callable<Integer> {
             names = "--off",
             paramLabel = "HOST",
             description =
-                    "This control-plane host is away, and its machine is switched off: restore"
+                    "This server, or worker, is away, and its machine is switched off: restore"
                             + " without it. May be given more than once.")
     private List<String> off = new ArrayList<>();
 

@@ -158,7 +158,7 @@ public final class Bench {
     }
 
     private ObservedCluster observed() {
-        var hosts = ObservedCluster.of(fleet.hosts()).with(votes());
+        var hosts = ObservedCluster.of(fleet.hosts()).with(votes()).withLackingWorkloads(Set.of());
         boolean told =
                 fleet.hosts().stream()
                         .filter(ObservedHost::connected)
@@ -380,6 +380,8 @@ public final class Bench {
                     ControllerWork.AwaitVirtualIp _,
                     ControllerWork.MayRestart _,
                     ControllerWork.MayReboot _,
+                    ControllerWork.MayUpgrade _,
+                    ControllerWork.AwaitSystemWorkloads _,
                     ControllerWork.MayLeave _ -> {
                 // steps are done one by one: those before have ended
             }

@@ -28,10 +28,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * K3s goes up by a minor version, then etcd, then K3s by two more at once, under a client that asks
- * every 100 ms on a new connection. With {@code DAVIT_K3S} a folder of several versions it is the
- * real one, from the oldest on; else the stand-in says four versions. Each test follows the one
- * before.
+ * K3s goes up by a minor version, then by two more at once together with etcd, and back in each
+ * way, under a client that asks every 100 ms on a new connection. With {@code DAVIT_K3S} a folder
+ * of several versions it is the real one, from the oldest on; else the stand-in says four versions.
+ * Each test follows the one before.
  */
 @Tag("long")
 @Tag("real")
@@ -39,6 +39,7 @@ import tools.jackson.databind.ObjectMapper;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UpgradeIT {
 
+    private static final String OLDER_PATCH = "v1.33.1+k3s1";
     private static final List<String> SERVERS = List.of("s1", "s2", "s3");
     private static final List<String> HOSTS =
             List.of("e1", "e2", "e3", "s1", "s2", "s3", "w1", "w2");
@@ -98,9 +99,10 @@ class UpgradeIT {
                                 programs,
                                 "v1.31.14+k3s1",
                                 "v1.32.10+k3s1",
+                                OLDER_PATCH,
                                 "v1.33.2+k3s1",
                                 "v1.34.1+k3s1");
-        var k3s = lab.versions("k3sAll");
+        var k3s = lab.versions("k3sAll").stream().filter(it -> !it.equals(OLDER_PATCH)).toList();
         assumeThat(k3s).as("DAVIT_K3S names a folder with two versions").hasSizeGreaterThan(1);
         allK3s = k3s;
         oldK3s = k3s.getFirst();
@@ -249,7 +251,7 @@ class UpgradeIT {
                 .filter(line -> line.contains("once the files are there"))
                 .forEach(line -> System.out.println(what + ", foretold: " + line.strip()));
         try (var client = Bystander.ofApi(cluster)) {
-            String said = cluster.apply(spec).ok();
+            String said = cluster.apply(spec, "--yes").ok();
             client.noticedNothing(what);
             assertThat(pods()).as("neither moved nor restarted").isEqualTo(pods);
             if (ExampleCluster.REAL_K3S) {
@@ -274,21 +276,7 @@ class UpgradeIT {
 
     @Test
     @Order(6)
-    void etcdGoesUpAndNobodyNotices() throws Exception {
-        assumeThat(oldEtcd).as("two versions of etcd").isNotEqualTo(newEtcd);
-        var before = lives();
-        unnoticed("etcd " + oldEtcd + " → " + newEtcd, spec(newK3s, newEtcd));
-        assertThat(restarted(before)).containsExactly("e1", "e2", "e3");
-        for (String member : ExampleCluster.ETCD) {
-            assertThat(cluster.lab.exec(member, "/usr/local/bin/etcd", "--version").ok())
-                    .contains(newEtcd);
-        }
-        assertThat(cluster.apply(spec(newK3s, newEtcd)).out()).contains("Nothing to do");
-    }
-
-    @Test
-    @Order(7)
-    void oneFileGoesThroughTwoMinorVersionsAndNobodyNotices() throws Exception {
+    void oneFileGoesThroughTwoMinorVersionsAndOneOfEtcdAndNobodyNotices() throws Exception {
         assumeThat(allK3s).as("DAVIT_K3S names a folder with four versions").hasSizeGreaterThan(3);
         String between = allK3s.get(2);
         String last = allK3s.get(3);
@@ -301,7 +289,17 @@ class UpgradeIT {
             before.put(server, cluster.outside.invocations(server, "k3s").size());
         }
 
-        unnoticed("k3s " + newK3s + " → " + between + " → " + last, file);
+        var lives = lives();
+
+        unnoticed(
+                "k3s %s → %s → %s, etcd %s → %s".formatted(newK3s, between, last, oldEtcd, newEtcd),
+                file);
+
+        assertThat(restarted(lives)).containsExactlyElementsOf(HOSTS);
+        for (String member : ExampleCluster.ETCD) {
+            assertThat(cluster.lab.exec(member, "/usr/local/bin/etcd", "--version").ok())
+                    .contains(newEtcd);
+        }
 
         assertThat(cluster.nodeVersions()).hasSize(5).containsOnly(last);
         for (String server : SERVERS) {
@@ -314,10 +312,11 @@ class UpgradeIT {
     }
 
     @Test
-    @Order(8)
+    @Order(7)
     void theWayBackBringsTheDataAndTheVersionsOfThen() throws Exception {
         String now = cluster.nodeVersions().getFirst();
-        var before = cluster.newestSnapshot(it -> !it.path("k3sVersion").asString().equals(now));
+        String then = now.equals(newK3s) ? oldK3s : newK3s; // of a leap, its beginning
+        var before = cluster.newestSnapshot(it -> it.path("k3sVersion").asString().equals(then));
         cluster.kubectl("create", "configmap", "written-later").ok();
 
         String name = before.path("name").asString();
@@ -341,7 +340,7 @@ class UpgradeIT {
 
     /** The stand-in runs no Jobs. */
     @Test
-    @Order(9)
+    @Order(8)
     void onceMoreInsideAWindowWithChecksAndDrains() throws Exception {
         String next = allK3s.get(allK3s.indexOf(cluster.nodeVersions().getFirst()) + 1);
         await().atMost(Duration.ofMinutes(2)).until(() -> pods().size() == 2);
@@ -392,5 +391,33 @@ class UpgradeIT {
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(
                         () -> assertThat(pods()).hasSize(2).doesNotContainAnyElementsOf(pods));
+    }
+
+    @Test
+    @Order(9)
+    void workersGoBackAloneAndNobodyNotices() throws Exception {
+        String now = cluster.nodeVersions().getFirst();
+        var before = lives();
+        String hold = "  upgrade: {holdWorkersAt: %s}\n".formatted(oldK3s);
+
+        unnoticed(
+                "workers back to " + oldK3s,
+                Files.writeString(spec(now, newEtcd), hold, StandardOpenOption.APPEND));
+
+        assertThat(cluster.nodeVersions()).containsExactly(now, now, now, oldK3s, oldK3s);
+        assertThat(restarted(before)).containsExactly("w1", "w2");
+        unnoticed("workers follow to " + now, spec(now, newEtcd));
+        assertThat(cluster.nodeVersions()).containsOnly(now);
+    }
+
+    @Test
+    @Order(10)
+    void aPatchGoesBackByTheFileAndNobodyNotices() throws Exception {
+        assumeThat(ExampleCluster.REAL_K3S).as("two patches of one minor version").isFalse();
+
+        unnoticed("back to " + OLDER_PATCH, spec(OLDER_PATCH, newEtcd));
+
+        assertThat(cluster.nodeVersions()).hasSize(5).containsOnly(OLDER_PATCH);
+        cluster.kubectl("get", "configmap", "written-now").ok();
     }
 }

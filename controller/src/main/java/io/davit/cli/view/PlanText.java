@@ -221,9 +221,14 @@ public final class PlanText {
                             : step.getEffect().equals("stop") ? "stop" : "run";
             case "RunAction" -> "do";
             case "PrepareRole" -> "prepare";
-            case "AwaitHealthy", "AwaitProbe", "AwaitTurn", "AwaitVirtualIp", "AwaitBoot" ->
+            case "AwaitHealthy",
+                    "AwaitProbe",
+                    "AwaitTurn",
+                    "AwaitVirtualIp",
+                    "AwaitBoot",
+                    "AwaitSystemWorkloads" ->
                     "await";
-            case "MayRestart", "MayLeave", "MayReboot", "InWindow" -> "ask";
+            case "MayRestart", "MayLeave", "MayReboot", "MayUpgrade", "InWindow" -> "ask";
             case "EndBinding", "EndCluster" -> "record";
             case "RemoveRole" -> "remove";
             case "Reboot" -> "reboot";

@@ -66,6 +66,9 @@ public final class StatusText {
                     .append(cluster.getRunningOperation())
                     .append('\n');
         }
+        if (!cluster.getProgress().isEmpty()) {
+            text.append("    ").append(cluster.getProgress()).append('\n');
+        }
         String extremes = extremes(cluster, now);
         if (!extremes.isEmpty()) {
             text.append("  ").append(extremes).append('\n');

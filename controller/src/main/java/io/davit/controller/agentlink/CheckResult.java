@@ -24,5 +24,8 @@ public sealed interface CheckResult {
         }
     }
 
+    /** The agent does not accept such a step, whatever is so on its host. */
+    record Refused(String stepId, String why) implements CheckResult {}
+
     record CannotTell(String stepId, String why, String remedy) implements CheckResult {}
 }

@@ -187,10 +187,12 @@ final class FromWire {
                             result.getWouldChange().getDeferredList(),
                             result.getWouldChange().getRestarts());
             case CANNOT_TELL ->
-                    new CheckResult.CannotTell(
-                            step,
-                            result.getCannotTell().getWhy(),
-                            result.getCannotTell().getRemedy());
+                    result.getCannotTell().getRefused()
+                            ? new CheckResult.Refused(step, result.getCannotTell().getWhy())
+                            : new CheckResult.CannotTell(
+                                    step,
+                                    result.getCannotTell().getWhy(),
+                                    result.getCannotTell().getRemedy());
             case KIND_NOT_SET ->
                     new CheckResult.CannotTell(
                             step, "the agent's answer is of a kind not known here", "");

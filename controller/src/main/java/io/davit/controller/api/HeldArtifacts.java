@@ -97,7 +97,7 @@ final class HeldArtifacts {
                 .filter(file ->
                         file.artifact().equals(ReleaseCatalog.OS_PACKAGES)
                                 ? balances(cluster, file)
-                                : version(cluster.spec().cluster(), file).equals(file.version()))
+                                : versions(cluster.spec().cluster(), file).contains(file.version()))
                 .isPresent();
     }
 
@@ -114,10 +114,10 @@ final class HeldArtifacts {
                 && set.arch().equals(facts.arch());
     }
 
-    private static String version(ClusterSpec spec, ArtifactFile file) {
+    private static List<String> versions(ClusterSpec spec, ArtifactFile file) {
         return file.artifact().equals("etcd")
-                ? spec.etcdVersion().toString()
-                : spec.k3sVersion().toString();
+                ? List.of(spec.etcdVersion().toString())
+                : List.of(spec.k3sVersion().toString(), spec.workerVersion().toString());
     }
 
     /** Removes the one file that a person names; refused where a cluster needs it. */

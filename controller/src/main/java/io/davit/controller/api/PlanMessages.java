@@ -142,6 +142,8 @@ public final class PlanMessages {
                         message.setCheck(change.change())
                                 .setDiff(change.diff())
                                 .addAllKnownAfter(change.deferred());
+                case CheckResult.Refused refused ->
+                        message.setCheck("would fail: " + refused.why());
                 case CheckResult.CannotTell cannot
                         when !step.knownAfter().isEmpty() -> {} // it says so itself
                 case CheckResult.CannotTell cannot ->

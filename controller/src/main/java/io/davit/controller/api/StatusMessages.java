@@ -38,6 +38,7 @@ public final class StatusMessages {
                         .setMayLoseServers(tolerance.spareServers())
                         .addEndpoints(readings.endpoint())
                         .setRunningOperation(readings.running().orElse(""))
+                        .setProgress(readings.progress())
                         .setK3SVersion(spec.k3sVersion().toString())
                         .setEtcdVersion(spec.etcdVersion().toString())
                         .addAllFindings(

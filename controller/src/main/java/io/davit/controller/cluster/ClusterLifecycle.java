@@ -326,7 +326,11 @@ public final class ClusterLifecycle {
                                 RestorableSnapshot.againstOlderVersions(wanted, approval),
                                 List.of(),
                                 warnings(wanted, approval));
-        return preflight.look(plan, wanted.spec(), wanted.bindings());
+        plan = operations.withOwedPause(plan, wanted.spec().cluster(), approval);
+        return preflight.look(
+                plan.with(checks.refusals(plan), List.of(), List.of()),
+                wanted.spec(),
+                wanted.bindings());
     }
 
     private static void refuseIfBlocked(Request request, Plan plan) throws AnsweredException {

@@ -12,6 +12,7 @@ import io.davit.controller.plan.ControllerWork.AwaitTurn;
 import io.davit.controller.plan.EtcdState;
 import io.davit.controller.plan.FirstServer;
 import io.davit.controller.plan.ServerCredentials;
+import io.davit.controller.spec.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -124,6 +125,15 @@ final class ControllerSteps {
                 case ControllerWork.MayRestart may ->
                         guard.forbidsServer(clusters.load(cluster), may.host(), may.allowDowntime())
                                 .orElse(new StepOutcome.Unchanged());
+                case ControllerWork.MayUpgrade may ->
+                        guard.waitsForOthers(
+                                        clusters.load(cluster),
+                                        may.host(),
+                                        Role.of(may.role()).orElseThrow())
+                                .orElse(new StepOutcome.Unchanged());
+                case ControllerWork.AwaitSystemWorkloads await ->
+                        new SystemWorkloadReadings(agents, timer)
+                                .await(await, saying, cancellation);
                 case ControllerWork.MayReboot may ->
                         guard.forbidsReboot(clusters.load(cluster), may.host(), may.allowDowntime())
                                 .orElse(new StepOutcome.Unchanged());

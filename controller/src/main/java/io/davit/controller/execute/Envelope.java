@@ -89,9 +89,11 @@ public record Envelope(
     }
 
     private boolean holds(Step step) {
-        // to look at the clock, or who has the virtual IP, changes nothing and belongs to no host
+        // to look at the clock, the virtual IP or Pods, or to pause, changes nothing on any host
         boolean looks =
                 step.work() instanceof ControllerWork.AwaitVirtualIp
+                        || step.work() instanceof ControllerWork.AwaitSystemWorkloads
+                        || step.work() instanceof ControllerWork.Pause
                         || step.work() instanceof ControllerWork.InWindow;
         return (effects.contains(effect(step, step.effect()))
                         || startsInstead(step)

@@ -117,7 +117,7 @@ public final class Executor {
             }
             // who joined a pool meanwhile waits for the end of this operation
             var cluster = there.get().knowing(feed.operation().envelope().bindings().keySet());
-            var plan = OwedPause.keep(plan(feed, cluster), feed.steps());
+            var plan = plan(feed, cluster);
             if (returning.await(cluster, plan)) {
                 continue;
             }
@@ -184,10 +184,23 @@ public final class Executor {
     }
 
     private OperationRecord cancelled(OperationFeed feed, Cancellation cancellation) {
-        return cancellation
-                .pausedBy()
-                .map(who -> feed.ended(feed.operation().pausedBy(who, timer().now())))
-                .orElseGet(() -> end(feed, OperationState.CANCELLED, List.of()));
+        var operation = feed.operation();
+        var by = cancellation.pausedBy();
+        var causes = new ArrayList<Blocker>();
+        by.ifPresent(who -> causes.addAll(operation.pausedBy(who, timer().now()).causes()));
+        feed.steps().stream()
+                .filter(it ->
+                        Cancellation.givesBack(it.step())
+                                && it.startedAt().isPresent()
+                                && !it.state().well())
+                .forEach(it ->
+                        causes.add(
+                                Blocker.of(
+                                        "it has not given back what it took out: %s: %s"
+                                                .formatted(it.step().id(), it.detail()),
+                                        "once the host is back: davit operations resume %s, or davit apply"
+                                                .formatted(operation.id()))));
+        return end(feed, by.isPresent() ? OperationState.PAUSED : OperationState.CANCELLED, causes);
     }
 
     /** Something is otherwise than before; to have waited is not enough. */
@@ -203,6 +216,8 @@ public final class Executor {
                 || step.work() instanceof AwaitVirtualIp
                 || step.work() instanceof MayRestart
                 || step.work() instanceof MayReboot
+                || step.work() instanceof ControllerWork.MayUpgrade
+                || step.work() instanceof ControllerWork.AwaitSystemWorkloads
                 || step.work() instanceof AwaitBoot
                 || step.work() instanceof MayLeave
                 || step.work() instanceof ControllerWork.InWindow
@@ -216,9 +231,18 @@ public final class Executor {
                 .at(step.step().host(), step.step().role(), step.step().id());
     }
 
+    /** With what only its last plan knows. */
     private Plan plan(OperationFeed feed, AcceptedCluster cluster) throws InterruptedException {
-        return planner.plan(
-                cluster.spec(), cluster.bindings(), cluster.record(), feed.operation().approval());
+        var operation = feed.operation();
+        var spec = cluster.spec().cluster();
+        var before = feed.steps();
+        var plan =
+                planner.plan(
+                        cluster.spec(), cluster.bindings(), cluster.record(), operation.approval());
+        if (before.isEmpty()) {
+            plan = OwedPause.inherit(plan, spec, operation.approval(), store);
+        }
+        return LostInTurn.stop(OwedPause.keep(plan, spec, operation, before), before);
     }
 
     /** How it ends with this plan; empty when the plan is to be run. */

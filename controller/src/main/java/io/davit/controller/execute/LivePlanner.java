@@ -54,6 +54,7 @@ public final class LivePlanner {
     private final VirtualIpReadings virtualIp;
     private final StartingServers starting;
     private final EtcdReadings etcd;
+    private final SystemWorkloadReadings workloads;
 
     public LivePlanner(
             Agents agents,
@@ -72,6 +73,7 @@ public final class LivePlanner {
         this.virtualIp = new VirtualIpReadings(agents);
         this.starting = new StartingServers(agents);
         this.etcd = new EtcdReadings(agents);
+        this.workloads = new SystemWorkloadReadings(agents, timer);
     }
 
     /**
@@ -187,6 +189,7 @@ public final class LivePlanner {
                                 spec.cluster().etcdVersion(),
                                 READ_NODES)
                         : hosts;
+        observed = workloads.readInto(observed, spec.cluster(), servers(spec, bindings, record));
         return plan(spec, bindings, record, observed, catalog(spec, observed), approval);
     }
 
@@ -205,11 +208,12 @@ public final class LivePlanner {
                                 OBSERVE_QUIETLY)
                         : hosts;
         var spec = cluster.spec();
-        var known =
-                artifacts.known(
-                        spec.cluster().k3sVersion(),
-                        spec.cluster().etcdVersion(),
-                        archs(spec, observed));
+        var archs = archs(spec, observed);
+        var etcdVersion = spec.cluster().etcdVersion();
+        var known = artifacts.known(spec.cluster().k3sVersion(), etcdVersion, archs);
+        if (spec.cluster().holdsWorkers()) {
+            known = known.and(artifacts.known(spec.cluster().workerVersion(), etcdVersion, archs));
+        }
         return plan(spec, bindings, cluster.record(), observed, known, Approval.of(true));
     }
 
@@ -319,7 +323,10 @@ public final class LivePlanner {
     }
 
     private Catalog planned(ClusterSpec spec, Set<String> archs) throws InterruptedException {
-        return artifacts.planned(spec.k3sVersion(), spec.etcdVersion(), archs);
+        var files = artifacts.planned(spec.k3sVersion(), spec.etcdVersion(), archs);
+        return spec.holdsWorkers()
+                ? files.and(artifacts.planned(spec.workerVersion(), spec.etcdVersion(), archs))
+                : files;
     }
 
     private static Set<String> archs(ValidSpec spec, ObservedCluster observed) {

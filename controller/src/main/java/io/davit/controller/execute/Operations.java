@@ -2,7 +2,10 @@ package io.davit.controller.execute;
 
 import io.davit.common.HostId;
 import io.davit.controller.agentlink.Agents;
+import io.davit.controller.plan.Approval;
 import io.davit.controller.plan.Blocker;
+import io.davit.controller.plan.Plan;
+import io.davit.controller.spec.ClusterSpec;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +43,11 @@ public final class Operations implements AutoCloseable {
         public OperationRefusedException(String message) {
             super(message);
         }
+    }
+
+    /** A plan as an operation would run it: with a pause that the one before did not come to. */
+    public Plan withOwedPause(Plan plan, ClusterSpec spec, Approval approval) {
+        return OwedPause.inherit(plan, spec, approval, store);
     }
 
     /** The operation that runs for a cluster now. */

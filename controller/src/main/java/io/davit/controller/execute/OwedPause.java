@@ -1,42 +1,105 @@
 package io.davit.controller.execute;
 
+import io.davit.controller.plan.Approval;
 import io.davit.controller.plan.ControllerWork.Pause;
 import io.davit.controller.plan.Plan;
 import io.davit.controller.plan.Step;
+import io.davit.controller.plan.UpgradePause;
+import io.davit.controller.spec.ClusterSpec;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A pause that an operation has not come to yet outlasts a new plan. The planner drafts none once
- * the last host of the stage has restarted: hosts do not tell whether anybody has looked.
+ * A pause that nobody has come to yet outlasts a new plan, and a new apply. The planner drafts none
+ * once the last host of the stage has restarted: hosts do not tell whether anybody has looked.
  */
 final class OwedPause {
 
     private OwedPause() {}
 
     /**
-     * The plan with that pause, before all that waited for it.
+     * An operation's next plan with the pause that it owes.
      *
-     * @param before the steps of the operation's last plan
+     * @param before the steps of its last plan
      */
-    static Plan keep(Plan plan, List<StepRecord> before) {
-        var owed =
-                before.stream()
-                        .filter(it -> it.step().work() instanceof Pause && !it.state().well())
-                        .map(StepRecord::step)
-                        .findFirst();
-        if (owed.isEmpty() || plan.steps().stream().anyMatch(it -> it.work() instanceof Pause)) {
+    static Plan keep(
+            Plan plan, ClusterSpec spec, OperationRecord operation, List<StepRecord> before) {
+        var owed = owed(before);
+        var kept = owed.map(it -> insert(it, plan, before)).orElse(plan);
+        if (operation.next().isEmpty() || pauses(kept)) {
+            return kept;
+        }
+        var steps = new ArrayList<>(plan.steps());
+        owed.filter(it -> waiting(it, before).isEmpty())
+                .map(it -> it.after(steps.stream().map(Step::id).toList()))
+                .or(() -> UpgradePause.beforeNextVersion(spec, steps))
+                .ifPresent(steps::add);
+        return plan.withSteps(steps);
+    }
+
+    /** The first plan of an apply with the pause that the upgrade before it did not come to. */
+    static Plan inherit(Plan plan, ClusterSpec spec, Approval approval, OperationStore store) {
+        var wanted = spec.upgrade().pauseAfter().map(Pause::new);
+        if (wanted.isEmpty()
+                || approval.restore().isPresent()
+                || plan.steps().stream().noneMatch(OwedPause::upgrades)) {
             return plan;
         }
-        Step pause = owed.get();
-        var waiting =
-                before.stream()
-                        .map(StepRecord::step)
-                        .filter(it -> it.dependsOn().contains(pause.id()))
-                        .map(Step::id)
-                        .collect(Collectors.toSet());
+        var before =
+                store.list(spec.name(), Integer.MAX_VALUE).stream()
+                        .map(it -> store.steps(it.id()))
+                        .filter(steps ->
+                                steps.stream().map(StepRecord::step).anyMatch(OwedPause::upgrades))
+                        .findFirst()
+                        .orElse(List.of());
+        var kept =
+                owed(before)
+                        .filter(it -> it.work().equals(wanted.get()))
+                        .map(it -> insert(it, plan, before))
+                        .orElse(plan);
+        return pauses(kept) == pauses(plan)
+                ? plan
+                : kept.with(
+                        List.of(),
+                        List.of(),
+                        List.of(
+                                "the last operation did not come to it, so this one has it: "
+                                        + wanted.get().what()));
+    }
+
+    private static boolean upgrades(Step step) {
+        return step.replaced("k3s").isPresent();
+    }
+
+    private static boolean pauses(Plan plan) {
+        return plan.steps().stream().anyMatch(it -> it.work() instanceof Pause);
+    }
+
+    private static Optional<Step> owed(List<StepRecord> before) {
+        return before.stream()
+                .filter(it -> it.step().work() instanceof Pause && !it.state().well())
+                .map(StepRecord::step)
+                .findFirst();
+    }
+
+    private static Set<String> waiting(Step pause, List<StepRecord> before) {
+        return before.stream()
+                .map(StepRecord::step)
+                .filter(it -> it.dependsOn().contains(pause.id()))
+                .map(Step::id)
+                .collect(Collectors.toSet());
+    }
+
+    /** Before all that waited for it, unless the plan has a pause of its own. */
+    private static Plan insert(Step pause, Plan plan, List<StepRecord> before) {
+        if (pauses(plan)) {
+            return plan;
+        }
+        var waiting = waiting(pause, before);
         var steps = new LinkedHashMap<String, Step>();
         for (Step step : plan.steps()) {
             var after = new ArrayList<>(step.dependsOn());

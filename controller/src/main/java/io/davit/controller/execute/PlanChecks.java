@@ -7,6 +7,7 @@ import io.davit.controller.agentlink.Command;
 import io.davit.controller.agentlink.HostAwayException;
 import io.davit.controller.plan.AgentWork;
 import io.davit.controller.plan.AgentWork.WriteFile;
+import io.davit.controller.plan.Blocker;
 import io.davit.controller.plan.Content;
 import io.davit.controller.plan.Material;
 import io.davit.controller.plan.Plan;
@@ -21,10 +22,12 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 
 /**
  * Asks the agents to check a plan: what each step would change, with diffs. It adds exactness to a
- * plan and never decides whether to act. Of a secret file only its digest is sent.
+ * plan and never decides what is to be done; a step that an agent of another version would refuse
+ * is in its way. Of a secret file only its digest is sent.
  */
 public final class PlanChecks {
 
@@ -33,8 +36,14 @@ public final class PlanChecks {
     private final Agents agents;
     private final MaterialSource material;
     private final CommandMaker commands;
+    private final String ownVersion;
 
-    public PlanChecks(Agents agents, MaterialSource material, SecretResolver secrets) {
+    /**
+     * @param ownVersion of this controller, whose agents accept all that it plans
+     */
+    public PlanChecks(
+            Agents agents, MaterialSource material, SecretResolver secrets, String ownVersion) {
+        this.ownVersion = ownVersion;
         this.agents = agents;
         this.material = material;
         this.commands = new CommandMaker(material, secrets);
@@ -42,10 +51,45 @@ public final class PlanChecks {
 
     /** Results by step id, for all steps of agents. */
     public Map<String, CheckResult> check(Plan plan) throws InterruptedException {
+        return check(plan, _ -> true);
+    }
+
+    /** The first step of each agent that it would refuse in the middle of the operation. */
+    public List<Blocker> refusals(Plan plan) throws InterruptedException {
+        if (plan.steps().isEmpty()) {
+            return List.of();
+        }
+        var others = new HashMap<HostId, String>();
+        for (var host : agents.hosts()) {
+            host.observation()
+                    .map(it -> it.facts().agentVersion())
+                    .filter(it -> !it.equals(ownVersion))
+                    .ifPresent(it -> others.put(host.hostId(), it));
+        }
+        var results = check(plan, others::containsKey);
+        var found = new LinkedHashMap<HostId, Blocker>();
+        for (Step step : plan.steps()) {
+            if (results.get(step.id()) instanceof CheckResult.Refused refused) {
+                found.computeIfAbsent(
+                        step.hostId().orElseThrow(),
+                        host ->
+                                Blocker.of(
+                                                "an agent of version %s would refuse a step: %s"
+                                                        .formatted(others.get(host), refused.why()),
+                                                "davit agents upgrade, or upgrade the controller"
+                                                        + " where that is the older one")
+                                        .at(step.host(), step.role(), step.id()));
+            }
+        }
+        return List.copyOf(found.values());
+    }
+
+    private Map<String, CheckResult> check(Plan plan, Predicate<HostId> which)
+            throws InterruptedException {
         var results = new HashMap<String, CheckResult>();
         var byHost = new LinkedHashMap<HostId, List<Command>>();
         for (Step step : plan.steps()) {
-            if (step.work() instanceof AgentWork work && step.hostId().isPresent()) {
+            if (step.work() instanceof AgentWork work && step.hostId().filter(which).isPresent()) {
                 var command = command(plan.cluster(), step, work);
                 if (command.isPresent()) {
                     byHost.computeIfAbsent(step.hostId().get(), _ -> new ArrayList<>())

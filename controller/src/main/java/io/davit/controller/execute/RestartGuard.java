@@ -41,12 +41,12 @@ import java.util.concurrent.Future;
  *
  * <p>And for a host that boots anew: others must serve in each of its roles.
  *
- * <p>A reboot and another version can wait, and may be what has brought the host before down: they
+ * <p>A reboot and a newer version can wait, and may be what has brought the host before down: they
  * wait until all others of the role serve, whatever a person has allowed.
  *
  * <p>What serves nothing may always be. Else etcd: the quorum guard, on each member's own answer;
- * control plane: another server must be ready, whatever the spec counts. The agent asks its own
- * reading once more.
+ * servers and load balancers: another one must serve, whatever the spec counts. The agent asks its
+ * own reading once more.
  */
 final class RestartGuard {
 
@@ -72,8 +72,7 @@ final class RestartGuard {
         boolean server = step.role().equals(Role.CONTROL_PLANE.text());
         return step.work() instanceof EnsureService service
                 && !service.wholeCluster()
-                && (step.effect() == Effect.RESTART
-                                && (step.role().equals(Role.ETCD.text()) || server)
+                && (step.effect() == Effect.RESTART && !step.role().equals(Role.WORKER.text())
                         || step.effect() == Effect.STOP && server);
     }
 
@@ -96,12 +95,11 @@ final class RestartGuard {
         if (step.effect() == Effect.STOP) {
             return forbidsLeaving(cluster, step.hostId().orElseThrow());
         }
-        Role role = Role.of(step.role()).orElseThrow();
-        HostId host = step.hostId().orElseThrow();
-        // a unit's program is the input of the same name
-        return service.restartBecause().contains(service.unit())
-                ? forbidsTurn(cluster, host, role, service.allowDowntime())
-                : forbidsRestart(cluster, host, role, service.allowDowntime());
+        return forbidsRestart(
+                cluster,
+                step.hostId().orElseThrow(),
+                Role.of(step.role()).orElseThrow(),
+                service.allowDowntime());
     }
 
     /** Why this host must not boot anew now; empty when it may. */
@@ -122,17 +120,25 @@ final class RestartGuard {
     private Optional<StepOutcome> forbidsTurn(
             AcceptedCluster cluster, HostId host, Role role, boolean allowDowntime)
             throws InterruptedException {
+        var waits = waitsForOthers(cluster, host, role);
+        return waits.isPresent() ? waits : forbidsRestart(cluster, host, role, allowDowntime);
+    }
+
+    /** For which other host of the role its turn has to wait; for none where it is down itself. */
+    Optional<StepOutcome> waitsForOthers(AcceptedCluster cluster, HostId host, Role role)
+            throws InterruptedException {
+        Optional<String> down = Optional.empty();
         for (String probe : servingProbes(cluster, role)) {
-            var down = otherThatIsDown(cluster, host, role, probe);
-            if (down.isPresent()) {
-                return Optional.of(
-                        new StepOutcome.Retry(
-                                READING,
-                                "%s, and no other %s host goes meanwhile"
-                                        .formatted(down.get(), role)));
+            var readings = read(cluster, role, ProbeCall.of(probe));
+            var own = readings.get(host);
+            if (own != null && !own.ok()) {
+                return Optional.empty();
             }
+            down = down.or(() -> otherThatIsDown(cluster, host, role, readings));
         }
-        return forbidsRestart(cluster, host, role, allowDowntime);
+        return down.map(it ->
+                new StepOutcome.Retry(
+                        READING, "no other %s host goes while %s".formatted(role.text(), it)));
     }
 
     private Optional<StepOutcome> forbidsRestart(
@@ -163,15 +169,9 @@ final class RestartGuard {
         };
     }
 
-    /** In words; nobody for a host that is down itself, whose turn makes nothing worse. */
-    private Optional<String> otherThatIsDown(
-            AcceptedCluster cluster, HostId host, Role role, String probe)
-            throws InterruptedException {
-        var readings = read(cluster, role, ProbeCall.of(probe));
-        var own = readings.get(host);
-        if (own != null && !own.ok()) {
-            return Optional.empty();
-        }
+    /** In words, with what may help. */
+    private static Optional<String> otherThatIsDown(
+            AcceptedCluster cluster, HostId host, Role role, Map<HostId, ProbeReading> readings) {
         for (HostSpec other : cluster.spec().cluster().hosts(role)) {
             var id =
                     cluster.bindings()
@@ -183,7 +183,9 @@ final class RestartGuard {
             if (id.isPresent() && reading.filter(ProbeReading::ok).isEmpty()) {
                 return Optional.of(
                         other.name()
-                                + reading.map(it -> " does not serve (" + it.error() + ")")
+                                + reading.map(it ->
+                                                " does not serve (%s); see davit why %s, or davit hosts reboot %2$s"
+                                                        .formatted(it.error(), other.name()))
                                         .orElse(" is away"));
             }
         }

@@ -39,10 +39,11 @@ public final class WayBack {
             return "";
         }
         var saved = steps.stream().filter(it -> it.step().work() instanceof StoreBlob).findFirst();
-        boolean server =
+        var servers =
                 k3s.stream()
                         .filter(it -> it.step().role().equals(Role.CONTROL_PLANE.text()))
-                        .anyMatch(it -> it.startedAt().isPresent());
+                        .toList();
+        boolean server = servers.stream().anyMatch(it -> it.startedAt().isPresent());
         boolean lastMember = etcd.stream().allMatch(it -> it.startedAt().isPresent());
         boolean holds =
                 operation.state() == OperationState.RUNNING
@@ -57,7 +58,11 @@ public final class WayBack {
                 first
                         + "write the %s of before into the file again, and apply: nothing is lost"
                                 .formatted(which);
-        boolean k3sAsBefore = k3s.isEmpty() || saved.isPresent() && !server;
+        if (servers.isEmpty() && etcd.isEmpty() && minorsUp(k3s) < 0) {
+            return first + "apply the file as it was: nothing is lost";
+        }
+        boolean k3sAsBefore =
+                minorsUp(servers.isEmpty() ? k3s : servers) == 0 || saved.isPresent() && !server;
         if (k3sAsBefore && (etcd.isEmpty() || !lastMember)) {
             return byFile;
         }
@@ -75,7 +80,33 @@ public final class WayBack {
                         ? byFile + "; where a member does not serve, "
                         : first)
                 + "davit etcd restore %s --with-versions, for the %s of before; what was written since is lost"
-                        .formatted(name, which);
+                        .formatted(name, which)
+                + forWorkers(k3s);
+    }
+
+    /**
+     * By how many minor versions the first of these placings of k3s goes up; 0 where there is none.
+     */
+    private static int minorsUp(List<StepRecord> k3s) {
+        var before =
+                k3s.stream()
+                        .findFirst()
+                        .flatMap(it -> it.step().replaced("k3s"))
+                        .flatMap(K3sVersion::parse);
+        return version(k3s)
+                .flatMap(K3sVersion::parse)
+                .flatMap(now -> before.map(it -> now.minor() - it.minor()))
+                .orElse(0);
+    }
+
+    private static String forWorkers(List<StepRecord> k3s) {
+        return k3s.stream()
+                .map(StepRecord::step)
+                .filter(it -> it.role().equals(Role.WORKER.text()))
+                .findFirst()
+                .flatMap(it -> it.replaced("k3s"))
+                .map(". Workers alone, losing nothing: write upgrade.holdWorkersAt: %s"::formatted)
+                .orElse("");
     }
 
     /**
@@ -120,11 +151,6 @@ public final class WayBack {
 
     /** The steps that put another version of a program in place of one. */
     private static List<StepRecord> placings(List<StepRecord> steps, String program) {
-        return steps.stream()
-                .filter(it ->
-                        it.step().work() instanceof EnsureArtifact artifact
-                                && artifact.artifact().equals(program)
-                                && it.step().reason().replacedVersion().isPresent())
-                .toList();
+        return steps.stream().filter(it -> it.step().replaced(program).isPresent()).toList();
     }
 }

@@ -15,12 +15,15 @@ import java.util.TreeMap;
  * @param nodes of the Kubernetes cluster by name; empty where no server could tell
  * @param etcd what it says of its members
  * @param takenAddresses addresses at which a machine answers that is none of the cluster's
+ * @param lackingWorkloads names of what lacks Pods in kube-system; empty where nobody was asked, or
+ *     could tell
  */
 public record ObservedCluster(
         Map<HostId, ObservedHost> hosts,
         Optional<SortedMap<String, NodeState>> nodes,
         EtcdVotes etcd,
-        Set<String> takenAddresses) {
+        Set<String> takenAddresses,
+        Optional<Set<String>> lackingWorkloads) {
 
     public ObservedCluster {
         var sorted =
@@ -28,6 +31,7 @@ public record ObservedCluster(
         sorted.putAll(hosts);
         hosts = Collections.unmodifiableSortedMap(sorted);
         takenAddresses = Set.copyOf(takenAddresses);
+        lackingWorkloads = lackingWorkloads.map(Set::copyOf);
         nodes = nodes.map(map -> Collections.unmodifiableSortedMap(new TreeMap<>(map)));
     }
 
@@ -35,29 +39,35 @@ public record ObservedCluster(
         SortedMap<HostId, ObservedHost> map =
                 new TreeMap<>(java.util.Comparator.comparing(HostId::toString));
         hosts.forEach(host -> map.put(host.hostId(), host));
-        return new ObservedCluster(map, Optional.empty(), EtcdVotes.UNKNOWN, Set.of());
+        return new ObservedCluster(
+                map, Optional.empty(), EtcdVotes.UNKNOWN, Set.of(), Optional.empty());
     }
 
     public ObservedCluster withNodes(Collection<NodeState> found) {
         SortedMap<String, NodeState> map = new TreeMap<>();
         found.forEach(node -> map.put(node.name(), node));
-        return new ObservedCluster(hosts, Optional.of(map), etcd, takenAddresses);
+        return new ObservedCluster(hosts, Optional.of(map), etcd, takenAddresses, lackingWorkloads);
     }
 
     public ObservedCluster with(EtcdVotes votes) {
-        return new ObservedCluster(hosts, nodes, votes, takenAddresses);
+        return new ObservedCluster(hosts, nodes, votes, takenAddresses, lackingWorkloads);
     }
 
     /** The same with another view of one host. */
     public ObservedCluster with(ObservedHost host) {
         var next = new TreeMap<>(hosts);
         next.put(host.hostId(), host);
-        return new ObservedCluster(next, nodes, etcd, takenAddresses);
+        return new ObservedCluster(next, nodes, etcd, takenAddresses, lackingWorkloads);
     }
 
     /** The same, and a stranger has this address. */
     public ObservedCluster withTakenAddress(String address) {
-        return new ObservedCluster(hosts, nodes, etcd, Set.of(address));
+        return new ObservedCluster(hosts, nodes, etcd, Set.of(address), lackingWorkloads);
+    }
+
+    /** The same, and these lack Pods in kube-system. */
+    public ObservedCluster withLackingWorkloads(Set<String> names) {
+        return new ObservedCluster(hosts, nodes, etcd, takenAddresses, Optional.of(names));
     }
 
     public Optional<ObservedHost> host(HostId id) {

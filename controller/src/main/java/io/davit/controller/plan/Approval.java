@@ -70,7 +70,7 @@ public record Approval(
      * @param after as the cluster's record has it once that is done
      * @param joined as {@link ClusterRecord#joined} was when it was taken: the nodes that the data
      *     know
-     * @param off names of control-plane hosts that are away and switched off, as a person says
+     * @param off names of servers and workers that are away and switched off, as a person says
      */
     public record Restore(
             String name,

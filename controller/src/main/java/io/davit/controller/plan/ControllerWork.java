@@ -227,6 +227,40 @@ public sealed interface ControllerWork extends Work {
     }
 
     /**
+     * Asks the guard whether a server or member may get a newer version: all others of its role
+     * serve. One that does not may have failed of that version.
+     *
+     * @param role "etcd", "control-plane"
+     */
+    @Kind("MayUpgrade")
+    record MayUpgrade(HostId host, String role) implements ControllerWork {
+        @Override
+        public String what() {
+            return "the guard";
+        }
+    }
+
+    /**
+     * Waits until no Deployment, DaemonSet or Job of kube-system lacks Pods.
+     *
+     * @param via servers that can tell
+     * @param lackingBefore names of those that are not waited for
+     */
+    @Kind("AwaitSystemWorkloads")
+    record AwaitSystemWorkloads(List<HostId> via, List<String> lackingBefore, Duration deadline)
+            implements ControllerWork {
+        public AwaitSystemWorkloads {
+            via = List.copyOf(via);
+            lackingBefore = List.copyOf(lackingBefore);
+        }
+
+        @Override
+        public String what() {
+            return "the Pods of kube-system";
+        }
+    }
+
+    /**
      * Asks the guard whether a host may boot anew, before anything is done for it: each of its
      * roles must be served by others.
      *

@@ -18,8 +18,9 @@ import java.util.stream.IntStream;
  * may have stopped anywhere.
  *
  * <ol>
- *   <li>Up, and one minor version at a time. Down only while no server has run the newer one: what
- *       an API server has written, an older one may not know.
+ *   <li>Up, and one minor version at a time. Down within a minor version, and to the one before
+ *       only while no server has run the newer: what an API server has written, that of an older
+ *       minor version may not know.
  *   <li>No kubelet newer than an API server, nor more than three minor versions older.
  *   <li>All servers are here; and before the first restart all nodes are well.
  * </ol>
@@ -51,6 +52,7 @@ final class K3sUpgradeRules {
     }
 
     private void check() {
+        heldWorkers();
         var servers = servers();
         if (servers.isEmpty()
                 || context.isRestoring()
@@ -59,7 +61,7 @@ final class K3sUpgradeRules {
         }
         var oldest = servers.firstEntry();
         var newest = servers.lastEntry();
-        if (newest.getKey().compareTo(wanted) > 0) {
+        if (K3sMinor.of(newest.getKey()).compareTo(K3sMinor.of(wanted)) > 0) {
             draft.block(back(newest.getKey(), newest.getValue()));
         } else if (oldest.getKey().minor() + 1 < wanted.minor()) {
             draft.block(leap(oldest.getKey(), oldest.getValue()));
@@ -78,6 +80,7 @@ final class K3sUpgradeRules {
     /** Of a version that others come before: nodes that nobody upgrades until then. */
     static void checkLater(PlanContext context, PlanBuilder draft) {
         var rules = new K3sUpgradeRules(context, draft);
+        rules.heldWorkers();
         context.nodes().stream()
                 .flatMap(nodes -> nodes.values().stream())
                 .filter(node ->
@@ -87,6 +90,21 @@ final class K3sUpgradeRules {
                 .forEach(node ->
                         K3sVersion.parse(node.kubeletVersion())
                                 .ifPresent(it -> rules.skew(node.name(), it)));
+    }
+
+    private void heldWorkers() {
+        var held = context.spec().workerVersion();
+        if (held.minor() + OLDEST_KUBELET < wanted.minor()) {
+            draft.block(
+                    Blocker.of(
+                            "workers cannot stay at %s, more than three minor versions older than %s"
+                                    .formatted(held, wanted),
+                            "write a newer upgrade.holdWorkersAt, or take it out"));
+        } else if (context.spec().holdsWorkers()) {
+            draft.warn(
+                    "workers are held at %s, until upgrade.holdWorkersAt leaves the file"
+                            .formatted(held));
+        }
     }
 
     /** Those that are known to have run k3s, also if they leave: one host by version. */
@@ -241,7 +259,7 @@ final class K3sUpgradeRules {
     /** Members of a pool come at any time, also while servers are of two versions. */
     static void checkJoining(PlanContext context, PlanBuilder draft) {
         var running = new RunningVersions(context);
-        var wanted = K3sMinor.of(context.spec().k3sVersion());
+        var wanted = K3sMinor.of(context.spec().workerVersion());
         var older =
                 context.hosts(Role.CONTROL_PLANE).stream()
                         .filter(server ->

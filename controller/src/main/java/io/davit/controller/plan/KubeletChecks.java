@@ -18,14 +18,14 @@ final class KubeletChecks {
     }
 
     static void check(PlanContext context, BoundHost host, HostFacts facts, PlanBuilder draft) {
-        boolean refusesV1 = context.spec().k3sVersion().atLeast(1, 35);
+        var version = context.spec().k3sVersion(host.spec());
+        boolean refusesV1 = version.atLeast(1, 35);
         if (refusesV1 && facts.cgroupVersion() == 1 && !toleratesCgroupV1(context, host)) {
             HostChecks.block(
                     draft,
                     host,
                     role(host),
-                    "it has cgroup v1, which the kubelet of %s refuses"
-                            .formatted(context.spec().k3sVersion()),
+                    "it has cgroup v1, which the kubelet of %s refuses".formatted(version),
                     "boot it with cgroup v2, or add k3s.agent.kubelet-arg:"
                             + " [\"fail-cgroupv1=false\"]");
         }

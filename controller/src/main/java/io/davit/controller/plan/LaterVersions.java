@@ -46,7 +46,7 @@ final class LaterVersions {
             var facts = host.observed().observation().orElseThrow().facts();
             if (host.isNode()) {
                 KubeletChecks.check(context, host, facts, found);
-                published("k3s", context.spec().k3sVersion().toString(), facts.arch());
+                published("k3s", context.spec().k3sVersion(host.spec()).toString(), facts.arch());
             }
             if (host.has(Role.ETCD)) {
                 published("etcd", context.spec().etcdVersion().toString(), facts.arch());

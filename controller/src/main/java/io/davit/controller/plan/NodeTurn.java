@@ -55,6 +55,31 @@ public final class NodeTurn {
                 List.of());
     }
 
+    /** How {@link #drainForReboot} ends, for people: what follows "is drained first". */
+    public static String ruleForReboot(PlanContext context) {
+        return rule(context, context.upgrade().drain().map(DrainSettings::beforeReboot), "it");
+    }
+
+    /**
+     * The same of any drain.
+     *
+     * @param stopped what a Pod that stays would stop
+     */
+    static String rule(PlanContext context, Optional<DrainSettings> settings, String stopped) {
+        if (context.approval().forceDrain()) {
+            return ", by force";
+        }
+        return "; Pods that have not left after %d minutes %s"
+                .formatted(
+                        settings.map(DrainSettings::timeout).orElse(Deadlines.DRAIN).toMinutes(),
+                        switch (settings.map(DrainSettings::onBlocked)
+                                .orElse(DrainSettings.OnBlocked.STOP)) {
+                            case STOP -> "stop " + stopped;
+                            case SKIP -> "stay, and run on";
+                            case FORCE -> "are deleted";
+                        });
+    }
+
     private void drain(Optional<DrainSettings> settings, Reason reason, List<String> after) {
         var server = drainer();
         var node = context.node(host.name());

@@ -14,7 +14,7 @@ public final class NodeVersion {
 
     /** What to ask a server until it is so; empty where it is so, or nobody said another one. */
     public static Optional<ProbeCall> awaited(PlanContext context, BoundHost host) {
-        String wanted = context.spec().k3sVersion().toString();
+        String wanted = context.spec().k3sVersion(host.spec()).toString();
         return context.node(host.name())
                 .map(NodeState::kubeletVersion)
                 .filter(version -> !version.isEmpty() && !version.equals(wanted))

@@ -77,7 +77,7 @@ public record Plan(
                 digest);
     }
 
-    /** The same with these steps, for an operation that runs: nobody is shown its digest. */
+    /** The same with these steps, of which a pause is new: the digest stays. */
     public Plan withSteps(List<Step> others) {
         return new Plan(
                 cluster,

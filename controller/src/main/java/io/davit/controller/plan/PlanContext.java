@@ -91,6 +91,17 @@ public record PlanContext(
                 wanted, staying, leaving, lost, known, etcd, record, catalog, made, now, approved);
     }
 
+    /** It has the spec's virtual IP on an interface. */
+    public boolean holdsVirtualIp(BoundHost host) {
+        return spec.endpoint()
+                .virtualIp()
+                .flatMap(ip ->
+                        host.observed()
+                                .observation()
+                                .filter(it -> it.facts().addresses().contains(ip)))
+                .isPresent();
+    }
+
     /** Its member of etcd leads the others. */
     public boolean leadsEtcd(BoundHost host) {
         return etcd.leader().filter(host.id()::equals).isPresent();
@@ -177,6 +188,12 @@ public record PlanContext(
     /** The node of this name, where a server could tell. */
     public Optional<NodeState> node(String name) {
         return nodes.flatMap(all -> Optional.ofNullable(all.get(name)));
+    }
+
+    /** What a server is asked until its node is Ready; without a CNI, until it is registered. */
+    public ProbeCall nodeIsUp(BoundHost host) {
+        boolean none = spec.network().cni().equals("none");
+        return new ProbeCall(none ? "node-registered" : "node-ready", Map.of("name", host.name()));
     }
 
     /** The hosts that work may be planned for. */

@@ -104,7 +104,7 @@ public final class Planner {
             keepOnly(input, draft);
             return;
         }
-        var whole = Binder.bind(input, draft);
+        var whole = Upgrade.unhinderedOnTheWayBack(Binder.bind(input, draft));
         var bound = Conversions.before(whole);
         HostChecks.check(bound, draft);
         checkVirtualIp(input, draft);
@@ -123,7 +123,11 @@ public final class Planner {
             Upgrade.prepare(context, draft);
             servers.handOut(context, draft, roles);
             context = come(context, draft);
+            Upgrade.settle(context, input.observed().lackingWorkloads(), draft);
             go(context, draft, servers);
+            if (!input.spec().next().isEmpty()) {
+                UpgradePause.beforeNextVersion(context.spec(), draft.steps()).ifPresent(draft::add);
+            }
         }
         HostChecks.checkRoom(bound, draft);
         draft.outline(UpgradeOutline.of(bound, draft.steps(), input.spec().next()));

@@ -34,7 +34,17 @@ public final class RunningVersions {
         return started(host.inventory(host.k3sRole().text()), host.k3s(), "k3s")
                 .or(() -> context.node(host.name()).map(NodeState::kubeletVersion))
                 .or(() -> stoppedServer(host))
-                .flatMap(K3sVersion::parse);
+                .flatMap(K3sVersion::parse)
+                .filter(it -> !hasMissedTheWayBack(host, it));
+    }
+
+    /** It was off while the others went back: the data of today know nothing of its version. */
+    private boolean hasMissedTheWayBack(BoundHost host, K3sVersion its) {
+        return host.has(Role.CONTROL_PLANE)
+                && its.compareTo(context.spec().k3sVersion()) > 0
+                && host.k3s()
+                        .filter(unit -> context.record().restored().isNewTo(unit.parameters()))
+                        .isPresent();
     }
 
     /** Of etcd; empty where it never ran, or nobody knows. */
@@ -106,10 +116,19 @@ public final class RunningVersions {
 
     /** k3s of this host is known to run another version than the spec's. */
     public boolean isOtherK3s(BoundHost host) {
-        return k3s(host).filter(it -> !it.equals(context.spec().k3sVersion())).isPresent();
+        return k3s(host).filter(it -> !it.equals(wanted(host))).isPresent();
     }
 
-    /** The same of etcd. */
+    /** The same, and it is not on its way back. */
+    public boolean isOlderK3s(BoundHost host) {
+        return k3s(host).filter(it -> it.compareTo(wanted(host)) < 0).isPresent();
+    }
+
+    private K3sVersion wanted(BoundHost host) {
+        return context.spec().k3sVersion(host.spec());
+    }
+
+    /** etcd of this host is known to run another version than the spec's. */
     boolean isOtherEtcd(BoundHost host) {
         return etcd(host).filter(it -> !it.equals(context.spec().etcdVersion())).isPresent();
     }
@@ -129,7 +148,7 @@ public final class RunningVersions {
         return context.hosts(Role.WORKER).stream()
                 .filter(host -> !host.has(Role.CONTROL_PLANE))
                 .flatMap(host -> k3s(host).stream())
-                .anyMatch(context.spec().k3sVersion()::equals);
+                .anyMatch(context.spec().workerVersion()::equals);
     }
 
     /** The node of a worker that can be reached says that it has an older minor version. */
@@ -138,6 +157,9 @@ public final class RunningVersions {
                 .filter(host -> host.observed().connected())
                 .flatMap(host -> context.node(host.name()).stream())
                 .flatMap(node -> K3sVersion.parse(node.kubeletVersion()).stream())
-                .anyMatch(it -> it.minor() < version.minor());
+                .anyMatch(it ->
+                        it.minor()
+                                < Math.min(
+                                        version.minor(), context.spec().workerVersion().minor()));
     }
 }

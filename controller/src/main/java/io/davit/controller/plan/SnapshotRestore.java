@@ -135,18 +135,13 @@ final class SnapshotRestore {
                 .filter(host -> !snapshot.off().contains(host.name()))
                 .forEach(host ->
                         draft.block(
-                                Blocker.of(
-                                                "it is away, and a k3s server that runs on would"
-                                                        + " write into the restored data",
-                                                "bring it back; or switch the machine off, and say"
-                                                        + " --off "
-                                                        + host.name())
-                                        .at(host.name(), Role.CONTROL_PLANE.text())));
+                                notOff(
+                                        host,
+                                        "a k3s server that runs on would write into the restored"
+                                                + " data")));
         if (newest.isPresent()) {
-            bound.missed(
-                            Role.WORKER,
-                            "it is away, and its kubelet would be newer than the API servers")
-                    .forEach(draft::block);
+            all().filter(host -> host.isNode() && !host.here())
+                    .forEach(host -> keepsNewerK3s(host, draft));
         }
         if (bound.here(Role.CONTROL_PLANE).isEmpty()) {
             draft.block(Blocker.of("no control-plane host is here", "bring one back"));
@@ -171,6 +166,24 @@ final class SnapshotRestore {
                         draft.warn(
                                 "%s was a node when the snapshot was taken, and is none now: afterwards, kubectl delete node %s"
                                         .formatted(name, name)));
+    }
+
+    /** Also one that was away all along: nobody knows what it runs by now. */
+    private void keepsNewerK3s(BoundHost away, PlanBuilder draft) {
+        if (snapshot.off().contains(away.name())) {
+            draft.warn(
+                    away.name()
+                            + " keeps the newer k3s, if it has that: apply as soon as it is back");
+        } else if (!away.has(Role.CONTROL_PLANE) && bound.hosts().containsKey(away.name())) {
+            draft.block(notOff(away, "its kubelet would be newer than the API servers"));
+        }
+    }
+
+    private static Blocker notOff(BoundHost away, String cause) {
+        return Blocker.of(
+                        "it is away, and " + cause,
+                        "bring it back; or switch the machine off, and say --off " + away.name())
+                .at(away.name(), away.k3sRole().text());
     }
 
     private Stream<BoundHost> all() {

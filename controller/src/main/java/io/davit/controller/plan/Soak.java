@@ -2,8 +2,8 @@ package io.davit.controller.plan;
 
 import io.davit.controller.plan.AgentWork.AwaitHealthy;
 import io.davit.controller.plan.Reason.Why;
+import io.davit.controller.spec.Role;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Watches who has had its turn before the next one does, as long as the spec says. What cuts it
@@ -13,12 +13,12 @@ public final class Soak {
 
     private Soak() {}
 
-    /** The id of the step to wait for; empty where the spec wants none. */
-    public static Optional<String> draft(
+    /** The ids of the steps to wait for; none where the spec wants no soak. */
+    public static List<String> draft(
             PlanContext context, PlanBuilder draft, BoundHost host, String role, ProbeCall probe) {
         var time = context.upgrade().soak();
         if (time.isZero()) {
-            return Optional.empty();
+            return List.of();
         }
         String id = host.name() + "/" + role + "/soak";
         draft.add(
@@ -29,6 +29,21 @@ public final class Soak {
                                 time.plus(Deadlines.HEALTHY))
                         .on(host, role)
                         .after(draft.lastOf(host.name())));
-        return Optional.of(id);
+        if (!host.isNode()) {
+            return List.of(id);
+        }
+        // its own probe succeeds whatever has become of its node meanwhile
+        var servers = context.here(Role.CONTROL_PLANE).stream().map(BoundHost::id).toList();
+        var work = new HostWork(context, draft, host, role);
+        work.controller(
+                "soaked",
+                new ControllerWork.AwaitProbe(
+                        servers,
+                        Role.CONTROL_PLANE.text(),
+                        context.nodeIsUp(host),
+                        Deadlines.NODE_READY),
+                new Reason(Why.NOT_READY, "node"),
+                List.of(id));
+        return List.of(id, work.stepId("soaked"));
     }
 }

@@ -142,4 +142,11 @@ public record Step(
                 id, host, hostId, role, work, reason, after, onService, away, deadline, untold,
                 left);
     }
+
+    /** Where it puts this program in the place of another version of it, that version. */
+    public Optional<String> replaced(String program) {
+        return work instanceof AgentWork.EnsureArtifact it && it.artifact().equals(program)
+                ? reason.replacedVersion()
+                : Optional.empty();
+    }
 }

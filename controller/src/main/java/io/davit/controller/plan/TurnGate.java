@@ -83,6 +83,24 @@ public final class TurnGate {
         return passed;
     }
 
+    /**
+     * Drafts that all others of a server's or member's role have to serve, before it is drained or
+     * gets a newer program: who has that starts with it, whatever is refused later.
+     *
+     * @param what of the step's id
+     */
+    public static void othersServe(
+            PlanBuilder draft, BoundHost host, Role role, String what, List<String> after) {
+        draft.add(
+                Step.of(
+                                String.join("/", host.name(), role.text(), what),
+                                new ControllerWork.MayUpgrade(host.id(), role.text()),
+                                new Reason(Why.ORDER, "all others serve"),
+                                Deadlines.CONTROLLER)
+                        .about(host.name(), role.text())
+                        .after(after));
+    }
+
     /** Whether a step is one of the spec's checks. */
     public static boolean isCheck(Step step) {
         return step.id().startsWith("cluster/check-");

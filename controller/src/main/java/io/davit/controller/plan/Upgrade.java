@@ -6,6 +6,7 @@ import io.davit.controller.spec.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  *   <li>A snapshot of etcd is taken: once a server has run the next version, nothing else is the
  *       way back.
  *   <li>From then on each role restarts in its own order: etcd's members, servers, workers.
+ *   <li>It ends when kube-system has the Pods that it had before ({@link #settle}).
  * </ol>
  *
  * What must not be, or would fail, is told before ({@link K3sUpgradeRules}, {@link
@@ -40,6 +42,55 @@ final class Upgrade {
         new Upgrade(context, draft).prepare();
     }
 
+    /** Where k3s does nothing but go back, no window, check or pause of the file's holds it up. */
+    static PlanContext unhinderedOnTheWayBack(PlanContext context) {
+        var running = new RunningVersions(context);
+        var others =
+                context.touched().stream()
+                        .filter(BoundHost::here)
+                        .filter(running::isOtherK3s)
+                        .toList();
+        boolean back =
+                !others.isEmpty()
+                        && others.stream().noneMatch(running::isOlderK3s)
+                        && context.here(Role.ETCD).stream().noneMatch(running::isOlderEtcd);
+        return back ? context.with(context.spec().unhindered()) : context;
+    }
+
+    /**
+     * Drafts the end of an upgrade of k3s: what it brings for kube-system runs.
+     *
+     * @param lacking names of what has lacked Pods there before; nothing is drafted where nobody
+     *     could tell
+     */
+    static void settle(PlanContext context, Optional<Set<String>> lacking, PlanBuilder draft) {
+        var running = new RunningVersions(context);
+        if (lacking.isEmpty()
+                || context.isRestoring()
+                || context.touched().stream()
+                        .filter(BoundHost::here)
+                        .noneMatch(running::isOlderK3s)) {
+            return;
+        }
+        var before = lacking.get().stream().sorted().toList();
+        if (!before.isEmpty()) {
+            draft.warn(
+                    "lacks Pods in kube-system already, and is not waited for: "
+                            + String.join(", ", before));
+        }
+        var after = new ArrayList<>(draft.after(Milestone.ENDPOINT_SETTLED));
+        after.addAll(draft.after(Milestone.WORKERS_SETTLED));
+        var servers = context.here(Role.CONTROL_PLANE).stream().map(BoundHost::id).toList();
+        draft.add(
+                Step.of(
+                                "cluster/kube-system",
+                                new ControllerWork.AwaitSystemWorkloads(
+                                        servers, before, Deadlines.NODE_READY),
+                                new Reason(Why.NOT_READY, "what K3s brings"),
+                                Deadlines.NODE_READY)
+                        .after(after));
+    }
+
     private void prepare() {
         int before = draft.size();
         for (BoundHost host : context.touched()) {
@@ -57,7 +108,7 @@ final class Upgrade {
 
     private void fetch(BoundHost host) {
         if (running.isOtherK3s(host)) {
-            String version = context.spec().k3sVersion().toString();
+            String version = context.spec().k3sVersion(host.spec()).toString();
             var work = new HostWork(context, draft, host, host.k3sRole().text());
             work.program("k3s", version);
             work.images("k3s-images", version);

@@ -7,6 +7,7 @@ import io.davit.controller.spec.Role;
 import io.davit.controller.spec.UpgradeStage;
 import io.davit.controller.spec.ValidSpec;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -51,11 +52,23 @@ final class UpgradeOutline {
         if (!members.isEmpty()) {
             lines.add(versions("etcd", members, running::etcd, context.spec().etcdVersion()));
         }
-        if (!servers.isEmpty() || !workers.isEmpty()) {
-            var all = new ArrayList<>(servers);
-            all.addAll(workers);
-            lines.add(versions("k3s", all, running::k3s, context.spec().k3sVersion()));
-        }
+        var nodes = new ArrayList<>(servers);
+        nodes.addAll(workers);
+        nodes.stream()
+                .collect(
+                        Collectors.groupingBy(
+                                it -> context.spec().k3sVersion(it.spec()),
+                                LinkedHashMap::new,
+                                Collectors.toList()))
+                .forEach((wanted, alike) ->
+                        lines.add(
+                                versions(
+                                        wanted.equals(context.spec().k3sVersion())
+                                                ? "k3s"
+                                                : "k3s of workers",
+                                        alike,
+                                        running::k3s,
+                                        wanted)));
         long fetching =
                 steps.stream()
                         .filter(step -> step.work() instanceof FetchArtifact)
@@ -80,8 +93,29 @@ final class UpgradeOutline {
         then();
         takes();
         staysUp(members, servers);
-        wayBack(members, servers, running);
+        byFile(members, servers, workers, running)
+                .ifPresentOrElse(lines::add, () -> wayBack(members, servers, running));
         return lines;
+    }
+
+    /** Where nothing but k3s changes, and in no way that its data would know of. */
+    private Optional<String> byFile(
+            List<BoundHost> members,
+            List<BoundHost> servers,
+            List<BoundHost> workers,
+            RunningVersions running) {
+        if (!members.isEmpty() || context.isRestoring()) {
+            return Optional.empty();
+        }
+        var first = (servers.isEmpty() ? workers : servers).getFirst();
+        if (servers.isEmpty() && !running.isOlderK3s(first)) {
+            return Optional.of("way back: apply the file as it was, and nothing is lost");
+        }
+        return running.k3s(first)
+                .filter(it -> it.minor() == context.spec().k3sVersion().minor())
+                .map(
+                        "way back: write k3s.version: %s again and apply, and nothing is lost"
+                                ::formatted);
     }
 
     /** The hosts whose service starts with another version, in the plan's order. */
@@ -155,23 +189,11 @@ final class UpgradeOutline {
     }
 
     private void drained() {
-        if (drains() && context.approval().forceDrain()) {
-            lines.add("each worker is drained first, by force");
-            return;
+        if (drains()) {
+            lines.add(
+                    "each worker is drained first"
+                            + NodeTurn.rule(context, context.upgrade().drain(), "the upgrade"));
         }
-        context.upgrade()
-                .drain()
-                .filter(_ -> drains())
-                .ifPresent(drain ->
-                        lines.add(
-                                "each worker is drained first; Pods that have not left after %d minutes %s"
-                                        .formatted(
-                                                drain.timeout().toMinutes(),
-                                                switch (drain.onBlocked()) {
-                                                    case STOP -> "stop the upgrade";
-                                                    case SKIP -> "stay, and run on";
-                                                    case FORCE -> "are deleted";
-                                                })));
     }
 
     private void then() {

@@ -1,10 +1,12 @@
 package io.davit.controller.plan;
 
 import io.davit.controller.plan.Reason.Why;
+import io.davit.controller.spec.ClusterSpec;
 import io.davit.controller.spec.Role;
 import io.davit.controller.spec.UpgradeStage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Pauses an upgrade between two stages, where the spec wants it: somebody looks, and resumes the
@@ -55,14 +57,46 @@ public final class UpgradePause {
         if (context.upgrade().pauseAfter().filter(stage::equals).isEmpty()) {
             return List.of();
         }
-        String id = "cluster/pause-after-" + stage.text();
-        draft.add(
-                Step.of(
-                                id,
-                                new ControllerWork.Pause(stage),
-                                new Reason(Why.ASKED, "upgrade.pauseAfter"),
-                                Deadlines.CONTROLLER)
-                        .after(after));
-        return List.of(id);
+        draft.add(pause(stage).after(after));
+        return List.of(pause(stage).id());
+    }
+
+    /**
+     * The pause at the end of a version that others follow, where the stage is its last.
+     *
+     * @param steps all of its plan
+     */
+    public static Optional<Step> beforeNextVersion(ClusterSpec spec, List<Step> steps) {
+        return spec.upgrade()
+                .pauseAfter()
+                .filter(_ ->
+                        steps.stream().noneMatch(it -> it.work() instanceof ControllerWork.Pause))
+                .filter(stage -> steps.stream().anyMatch(step -> ends(stage, step, spec)))
+                .map(stage -> pause(stage).after(steps.stream().map(Step::id).toList()));
+    }
+
+    private static boolean ends(UpgradeStage stage, Step step, ClusterSpec spec) {
+        boolean server = step.role().equals(Role.CONTROL_PLANE.text());
+        return switch (stage) {
+            case ETCD -> step.replaced("etcd").isPresent();
+            case SERVERS -> server && step.replaced("k3s").isPresent();
+            case CANARY ->
+                    !server
+                            && step.replaced("k3s").isPresent()
+                            && spec.hosts().stream()
+                                            .filter(it ->
+                                                    it.isNode() && !it.has(Role.CONTROL_PLANE))
+                                            .limit(2)
+                                            .count()
+                                    == 1;
+        };
+    }
+
+    private static Step pause(UpgradeStage stage) {
+        return Step.of(
+                "cluster/pause-after-" + stage.text(),
+                new ControllerWork.Pause(stage),
+                new Reason(Why.ASKED, "upgrade.pauseAfter"),
+                Deadlines.CONTROLLER);
     }
 }

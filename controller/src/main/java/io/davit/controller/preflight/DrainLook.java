@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
  * Pods that would not leave the nodes that are to be drained.
@@ -30,7 +32,36 @@ final class DrainLook {
         this.findings = findings;
     }
 
+    /** Of drains that stop at such Pods. */
     void look(List<String> nodes) throws InterruptedException {
+        look(nodes, this::held);
+    }
+
+    /** Of drains that delete them: that was asked for, perhaps long ago and in a file. */
+    void lookAtForced(List<String> nodes) throws InterruptedException {
+        look(nodes, this::deleted);
+    }
+
+    private void deleted(String node, HeldPods held) {
+        byBudget(held)
+                .forEach((budget, pods) ->
+                        findings.tell(
+                                budget.isEmpty()
+                                        ? "%s: its drain ends %s for good, since no controller owns them"
+                                                .formatted(node, names(pods))
+                                        : "%s: its drain deletes %s, if need be against PodDisruptionBudget %s"
+                                                .formatted(node, names(pods), budget)));
+    }
+
+    private static Map<String, List<HeldPod>> byBudget(HeldPods held) {
+        return held.pods().stream()
+                .collect(
+                        Collectors.groupingBy(
+                                DrainLook::budget, LinkedHashMap::new, Collectors.toList()));
+    }
+
+    private void look(List<String> nodes, BiConsumer<String, HeldPods> judge)
+            throws InterruptedException {
         var answers =
                 servers.askAbout(
                         nodes, node -> new ProbeCall(Watched.HELD_PODS, Map.of("name", node)));
@@ -38,7 +69,7 @@ final class DrainLook {
         for (int i = 0; i < nodes.size(); i++) {
             var answer = answers.get(i);
             if (answer.details() instanceof HeldPods held) {
-                held(nodes.get(i), held);
+                judge.accept(nodes.get(i), held);
             } else {
                 unknown.computeIfAbsent(answer, _ -> new ArrayList<>()).add(nodes.get(i));
             }
@@ -49,39 +80,38 @@ final class DrainLook {
     }
 
     private void held(String node, HeldPods held) {
-        var byBudget = new LinkedHashMap<String, List<HeldPod>>();
-        for (HeldPod pod : held.pods()) {
-            byBudget.computeIfAbsent(budget(pod), _ -> new ArrayList<>()).add(pod);
-        }
-        byBudget.forEach((budget, pods) -> {
-            String names = names(pods);
-            var first = pods.getFirst();
-            if (budget.isEmpty()) {
-                findings.refuse(
-                        Blocker.of(
-                                        "cannot drain it: nobody would start %s anew, since no controller owns them"
-                                                .formatted(names),
-                                        "delete them yourself, or accept it with --force-drain")
-                                .at(node));
-            } else if (first.wanted() >= first.pods()) {
-                findings.concern(
-                        Blocker.of(
-                                        "PodDisruptionBudget %s wants %d of %d Pods, so that %s may never leave"
-                                                .formatted(
-                                                        budget,
-                                                        first.wanted(),
-                                                        first.pods(),
-                                                        names),
-                                        "run one more replica or change the budget, unless its"
-                                                + " operator does so when the node is cordoned; or"
-                                                + " delete the Pods with --force-drain")
-                                .at(node));
-            } else {
-                findings.tell(
-                        "%s: its drain waits until PodDisruptionBudget %s lets %s go"
-                                .formatted(node, budget, names));
-            }
-        });
+        byBudget(held)
+                .forEach((budget, pods) -> {
+                    String names = names(pods);
+                    var first = pods.getFirst();
+                    if (budget.isEmpty()) {
+                        findings.refuse(
+                                Blocker.of(
+                                                "cannot drain it: nobody would start %s anew, since no controller owns them"
+                                                        .formatted(names),
+                                                "delete them yourself, or accept it with"
+                                                        + " --force-drain")
+                                        .at(node));
+                    } else if (first.wanted() >= first.pods()) {
+                        findings.concern(
+                                Blocker.of(
+                                                "PodDisruptionBudget %s wants %d of %d Pods, so that %s may never leave"
+                                                        .formatted(
+                                                                budget,
+                                                                first.wanted(),
+                                                                first.pods(),
+                                                                names),
+                                                "run one more replica or change the budget, unless"
+                                                        + " its operator does so when the node is"
+                                                        + " cordoned; or delete the Pods with"
+                                                        + " --force-drain")
+                                        .at(node));
+                    } else {
+                        findings.tell(
+                                "%s: its drain waits until PodDisruptionBudget %s lets %s go"
+                                        .formatted(node, budget, names));
+                    }
+                });
     }
 
     /** "shop/db"; empty where none holds it. */

@@ -9,10 +9,12 @@ import io.davit.controller.plan.Plan;
 import io.davit.controller.plan.Step;
 import io.davit.controller.plan.TurnGate;
 import io.davit.controller.release.EtcdVersion;
+import io.davit.controller.release.K3sVersion;
 import io.davit.controller.spec.Role;
 import io.davit.controller.spec.UpgradeCheck;
 import io.davit.controller.spec.ValidSpec;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Asks the cluster itself about a plan that somebody wants to begin.
@@ -48,7 +50,8 @@ public final class Preflight {
     public Plan look(Plan plan, ValidSpec spec, Bindings bindings) throws InterruptedException {
         boolean brings =
                 !spec.next().isEmpty() || plan.steps().stream().anyMatch(Preflight::bringsK3s);
-        var drained = drained(plan);
+        var drained = drained(plan, Preflight::stopsAtHeldPods);
+        var forced = drained(plan, Preflight::deletesHeldPods);
         boolean checks = plan.steps().stream().anyMatch(TurnGate::isCheck);
         var findings = new Findings();
         if (plan.steps().stream()
@@ -60,7 +63,16 @@ public final class Preflight {
                             "if that is not meant, as with an old copy of the file, keep the"
                                     + " etcd.version that runs"));
         }
-        if (!brings && !checks && drained.isEmpty()) {
+        if (plan.steps().stream().anyMatch(it -> downgradesK3s(it, spec.cluster().k3sVersion()))) {
+            findings.concern(
+                    Blocker.of(
+                            "k3s goes back to an older patch with the charts that it brings, and"
+                                    + " waits for no window: "
+                                    + spec.cluster().k3sVersion(),
+                            "if that is not meant, as with an old copy of the file, keep the"
+                                    + " k3s.version that runs"));
+        }
+        if (!brings && !checks && drained.isEmpty() && forced.isEmpty()) {
             return findings.on(plan);
         }
         var servers = Servers.of(agents, spec.cluster(), bindings);
@@ -70,6 +82,7 @@ public final class Preflight {
             new UpgradeLook(servers, running.first(), wanted, findings).look();
         }
         new DrainLook(servers, findings).look(drained);
+        new DrainLook(servers, findings).lookAtForced(forced);
         if (checks) {
             lookAtChecks(spec.cluster().upgrade().checks(), servers, findings);
         }
@@ -96,14 +109,27 @@ public final class Preflight {
                 || it.action().equals("node-evict") && "stop".equals(it.args().get("on-blocked"));
     }
 
-    private static boolean downgradesEtcd(Step step, EtcdVersion to) {
-        return step.work() instanceof EnsureArtifact it
-                && it.artifact().equals("etcd")
-                && step.reason()
-                        .replacedVersion()
-                        .flatMap(EtcdVersion::parse)
-                        .filter(before -> before.compareTo(to) > 0)
+    private static boolean deletesHeldPods(RunAction it) {
+        return it.action().equals("node-drain") && "true".equals(it.args().get("force"))
+                || it.action().equals("node-evict") && "force".equals(it.args().get("on-blocked"));
+    }
+
+    /**
+     * Of a server, within its minor version: from further it takes a restore, which says so itself.
+     */
+    private static boolean downgradesK3s(Step step, K3sVersion to) {
+        return bringsK3s(step)
+                && step.replaced(K3S)
+                        .flatMap(K3sVersion::parse)
+                        .filter(before -> before.minor() == to.minor() && before.compareTo(to) > 0)
                         .isPresent();
+    }
+
+    private static boolean downgradesEtcd(Step step, EtcdVersion to) {
+        return step.replaced("etcd")
+                .flatMap(EtcdVersion::parse)
+                .filter(before -> before.compareTo(to) > 0)
+                .isPresent();
     }
 
     private static boolean bringsK3s(Step step) {
@@ -112,10 +138,10 @@ public final class Preflight {
                 && it.artifact().equals(K3S);
     }
 
-    /** The nodes whose Pods have to go by themselves. */
-    private static List<String> drained(Plan plan) {
+    /** The nodes that are drained in this way. */
+    private static List<String> drained(Plan plan, Predicate<RunAction> how) {
         return plan.steps().stream()
-                .filter(step -> step.work() instanceof RunAction it && stopsAtHeldPods(it))
+                .filter(step -> step.work() instanceof RunAction it && how.test(it))
                 .map(step -> ((RunAction) step.work()).args().getOrDefault("name", ""))
                 .distinct()
                 .sorted()

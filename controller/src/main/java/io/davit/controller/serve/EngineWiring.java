@@ -437,7 +437,7 @@ public final class EngineWiring {
                 new Acceptance(base.changes(), base.records()),
                 execution.planner(),
                 new Preflight(base.agents()),
-                new PlanChecks(base.agents(), keys.material(), keys.secrets()),
+                new PlanChecks(base.agents(), keys.material(), keys.secrets(), Version.current()),
                 new SnapshotSource(base.agents(), stored.snapshotStore()),
                 execution.operations(),
                 ids,
@@ -470,6 +470,7 @@ public final class EngineWiring {
                             drifts,
                             versions,
                             upkeep::problems,
+                            execution.operations()::steps,
                             base.clock()));
         }
     }
@@ -533,7 +534,7 @@ public final class EngineWiring {
         @Override
         public List<VersionConcern> versions(AcceptedCluster cluster) {
             var spec = cluster.spec().cluster();
-            return concerns.of(spec.k3sVersion(), spec.etcdVersion());
+            return concerns.of(spec.workerVersion(), spec.etcdVersion());
         }
 
         @Override

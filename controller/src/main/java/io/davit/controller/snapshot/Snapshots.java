@@ -21,8 +21,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -53,6 +55,8 @@ public final class Snapshots {
 
     /** Of each cluster the newest there ever was, whether it is held still or not. */
     private static final Table<Last> LAST = new Table<>("etcd-snapshot-last", Last.class);
+
+    private static final Duration HOPS_KEPT = Duration.ofDays(30);
 
     private static final String FOLDER = "snapshots";
     private static final String PART = ".part";
@@ -256,9 +260,10 @@ public final class Snapshots {
 
     /**
      * Removes the oldest of a cluster until it has no more than so many, and beside these the
-     * newest of another version of k3s, and of etcd: the way back from an upgrade. Those that
-     * people asked for and those that were taken by themselves are counted apart: somebody had a
-     * reason, which the clock does not know. What was imported is not counted, and stays.
+     * newest of another version of k3s, and of etcd: the way back from an upgrade; for a month also
+     * the newest of each other pair of versions, since one upgrade may go through several. Those
+     * that people asked for and those that were taken by themselves are counted apart: somebody had
+     * a reason, which the clock does not know. What was imported is not counted, and stays.
      *
      * @param kept just now, and stays whatever the clock says
      * @param askedFor tells by its name whether a person did
@@ -281,13 +286,24 @@ public final class Snapshots {
                                         .filter(it -> !version.apply(it).equals(version.apply(now)))
                                         .limit(1))
                         .toList();
+        var seen = new HashSet<>(List.of(versions(now)));
+        var hops =
+                others.stream()
+                        .filter(it ->
+                                seen.add(versions(it))
+                                        && it.takenAt().plus(HOPS_KEPT).isAfter(now.takenAt()))
+                        .toList();
         for (Snapshot old : others.stream().skip(Math.max(0, most - 1)).toList()) {
-            if (waysBack.contains(old)) {
+            if (waysBack.contains(old) || hops.contains(old)) {
                 continue;
             }
             LOG.info("snapshot {} of cluster {} makes room for newer ones", old.name(), cluster);
             remove(Actor.controller(), "etcd.snapshot-retired", old);
         }
+    }
+
+    private static String versions(Snapshot snapshot) {
+        return snapshot.origin().k3sVersion() + " " + snapshot.content().etcdVersion();
     }
 
     /**

@@ -61,6 +61,15 @@ public record ClusterSpec(
 
     /** The same with other hosts. */
     public ClusterSpec withHosts(List<HostSpec> other) {
+        return with(upgrade, other);
+    }
+
+    /** The same where nothing of the file's holds up a host's turn. */
+    public ClusterSpec unhindered() {
+        return with(UpgradeSettings.usual(upgrade.holdWorkersAt()), hosts);
+    }
+
+    private ClusterSpec with(UpgradeSettings turns, List<HostSpec> other) {
         return new ClusterSpec(
                 name,
                 k3sVersion,
@@ -69,7 +78,7 @@ public record ClusterSpec(
                 etcdVersion,
                 etcdSettings,
                 snapshots,
-                upgrade,
+                turns,
                 network,
                 endpoint,
                 loadBalancerPort,
@@ -98,6 +107,23 @@ public record ClusterSpec(
         items.removeAll(second); // what stands last counts
         items.addAll(second);
         return List.copyOf(items);
+    }
+
+    /** The k3s of hosts that are no servers: never a newer one than theirs. */
+    public K3sVersion workerVersion() {
+        return upgrade.holdWorkersAt()
+                .filter(it -> it.compareTo(k3sVersion) < 0)
+                .orElse(k3sVersion);
+    }
+
+    /** They are to run an older k3s than the servers. */
+    public boolean holdsWorkers() {
+        return !workerVersion().equals(k3sVersion);
+    }
+
+    /** The k3s that this host is to run. */
+    public K3sVersion k3sVersion(HostSpec host) {
+        return host.has(Role.CONTROL_PLANE) ? k3sVersion : workerVersion();
     }
 
     public Optional<PoolSpec> pool(String wanted) {

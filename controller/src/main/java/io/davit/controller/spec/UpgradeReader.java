@@ -52,7 +52,9 @@ final class UpgradeReader {
                         section.text("pauseAfter").flatMap(this::stage),
                         section.section("drain").map(this::drain),
                         section.section("window").flatMap(it -> window(it, soak)),
-                        checks(section));
+                        checks(section),
+                        section.text("holdWorkersAt")
+                                .flatMap(it -> VersionReader.k3s(it, problems)));
         section.end();
         return settings;
     }

@@ -1,5 +1,6 @@
 package io.davit.controller.spec;
 
+import io.davit.controller.release.K3sVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
  * @param drain empty: Pods run on while k3s restarts, and leave before a reboot as usual
  * @param window when a host may begin its turn; empty: always
  * @param checks that have to pass before each turn of nodes
+ * @param holdWorkersAt the newest k3s for hosts that are no servers; empty: that of the servers
  */
 public record UpgradeSettings(
         Optional<Integer> batch,
@@ -24,24 +26,29 @@ public record UpgradeSettings(
         Optional<UpgradeStage> pauseAfter,
         Optional<DrainSettings> drain,
         Optional<MaintenanceWindow> window,
-        List<UpgradeCheck> checks) {
+        List<UpgradeCheck> checks,
+        Optional<K3sVersion> holdWorkersAt) {
 
     /** K3s' own advice for agents that join. */
     public static final int MOST_TOGETHER = 50;
 
     /** As where nothing is said of it. */
-    public static final UpgradeSettings USUAL =
-            new UpgradeSettings(
-                    Optional.empty(),
-                    Optional.empty(),
-                    Duration.ZERO,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    List.of());
+    public static final UpgradeSettings USUAL = usual(Optional.empty());
 
     public UpgradeSettings {
         checks = List.copyOf(checks);
+    }
+
+    static UpgradeSettings usual(Optional<K3sVersion> holdWorkersAt) {
+        return new UpgradeSettings(
+                Optional.empty(),
+                Optional.empty(),
+                Duration.ZERO,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                holdWorkersAt);
     }
 
     /** How many of so many workers have their turn together, once the first one is well. */
@@ -73,6 +80,7 @@ public record UpgradeSettings(
         window.ifPresent(it -> fields.put("upgrade.window", it.toString()));
         checks.forEach(it ->
                 fields.put("upgrade.checks[" + it + "].timeout", it.timeout().toMinutes() + "m"));
+        holdWorkersAt.ifPresent(it -> fields.put("upgrade.holdWorkersAt", it.toString()));
         return fields;
     }
 }

@@ -42,7 +42,7 @@ final class VersionReader {
             FieldReader body, Optional<FieldReader> k3s, Optional<String> cluster) {
         var found = k3s.flatMap(section -> section.text("version"));
         if (found.isPresent()) {
-            var version = k3s(found.get());
+            var version = k3s(found.get(), problems);
             version.ifPresent(v -> requirePublished(found.get(), cluster.orElse(""), v));
             return version;
         }
@@ -60,7 +60,8 @@ final class VersionReader {
                 });
     }
 
-    private Optional<K3sVersion> k3s(Found<String> found) {
+    /** Empty, and a problem, where it is not written as one. */
+    static Optional<K3sVersion> k3s(Found<String> found, ProblemList problems) {
         var version = K3sVersion.parse(found.value());
         if (version.isEmpty()) {
             problems.add(

@@ -4,6 +4,8 @@ import io.davit.common.HostId;
 import io.davit.controller.agentlink.Agents;
 import io.davit.controller.cluster.AcceptedClusters;
 import io.davit.controller.execute.ClusterStore.AcceptedCluster;
+import io.davit.controller.execute.Progress;
+import io.davit.controller.execute.StepRecord;
 import io.davit.controller.health.HealthReports;
 import io.davit.controller.health.HealthReports.Reported;
 import io.davit.controller.observe.ObservedHost;
@@ -27,6 +29,7 @@ public final class ClusterObserver {
     private final DriftWatch drifts;
     private final VersionConcerns versions;
     private final Function<String, Safekeeping.Problems> snapshots;
+    private final Function<String, List<StepRecord>> steps;
     private final Clock clock;
 
     /**
@@ -39,7 +42,9 @@ public final class ClusterObserver {
             DriftWatch drifts,
             VersionConcerns versions,
             Function<String, Safekeeping.Problems> snapshots,
+            Function<String, List<StepRecord>> steps,
             Clock clock) {
+        this.steps = steps;
         this.clusters = clusters;
         this.agents = agents;
         this.reports = reports;
@@ -58,6 +63,7 @@ public final class ClusterObserver {
         var readings = new ArrayList<ClusterReadings>();
         for (AcceptedCluster cluster : asked) {
             var reading = health.read(cluster);
+            var running = clusters.running(cluster.spec().cluster().name());
             readings.add(
                     new ClusterReadings(
                             cluster,
@@ -67,10 +73,11 @@ public final class ClusterObserver {
                             reading.virtualIpHolders(),
                             Endpoint.of(cluster.spec().cluster()).url(),
                             drifts.of(cluster.spec().cluster().name()),
-                            clusters.running(cluster.spec().cluster().name()),
+                            running,
+                            running.map(steps).map(Progress::of).orElse(""),
                             clusters.paused(cluster.spec().cluster().name()),
                             versions.of(
-                                    cluster.spec().cluster().k3sVersion(),
+                                    cluster.spec().cluster().workerVersion(),
                                     cluster.spec().cluster().etcdVersion()),
                             snapshots.apply(cluster.spec().cluster().name()),
                             clusters.standIns(cluster.spec().cluster().name()),

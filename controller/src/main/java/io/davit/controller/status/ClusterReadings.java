@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param virtualIpHolders spec host names
  * @param drift what is not as applied, as the watch saw it last; empty while that cannot be told
  * @param running the operation that acts on it now
+ * @param progress how far that is, for people
  * @param paused the one that goes on later
  * @param versions what speaks against those that run
  * @param snapshots what is wrong with those of its etcd
@@ -41,6 +42,7 @@ public record ClusterReadings(
         String endpoint,
         Optional<Drift> drift,
         Optional<String> running,
+        String progress,
         Optional<OperationRecord> paused,
         List<VersionConcern> versions,
         Safekeeping.Problems snapshots,

@@ -149,7 +149,7 @@ public final class ClusterBench implements AutoCloseable {
                         new Acceptance(changes, records),
                         planner,
                         new Preflight(bench.fleet),
-                        new PlanChecks(bench.fleet, bench.material, bench.material),
+                        new PlanChecks(bench.fleet, bench.material, bench.material, "0.1.0"),
                         new SnapshotSource(bench.fleet, snapshotStore),
                         operations,
                         new OperationIds(clock, new SecureRandom(), List.of()),

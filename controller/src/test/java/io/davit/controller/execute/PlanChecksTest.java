@@ -28,7 +28,7 @@ class PlanChecksTest {
     private final Set<HostId> away = ConcurrentHashMap.newKeySet();
 
     private Map<String, CheckResult> check(Plan plan) throws InterruptedException {
-        return new PlanChecks(new Checking(), bench.material, bench.material).check(plan);
+        return new PlanChecks(new Checking(), bench.material, bench.material, "0.1.0").check(plan);
     }
 
     @Test

@@ -81,18 +81,7 @@ final class RebootOperationTest {
     @Test
     void aCancelledOneBeginsNoOtherHostAndResumesWithTheRest() throws Exception {
         var bench = needing(1, Duration.ofSeconds(90));
-        var operation = bench.accept(false);
-        var cancellation = new Cancellation();
-        OperationRecord ended;
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            var running =
-                    threads.submit(() ->
-                            bench.executor.run(
-                                    bench.executor.feed(operation), cancellation, false));
-            await().until(() -> bench.bench.fleet.applied().contains("s1/host/reboot"));
-            cancellation.ask();
-            ended = running.get();
-        }
+        var ended = cancelledAt("s1/host/reboot", bench);
 
         assertThat(ended.state()).isEqualTo(OperationState.CANCELLED);
         assertThat(bench.bench.fleet.applied()).doesNotContain("s2/host/reboot", "w1/host/reboot");
@@ -143,5 +132,34 @@ final class RebootOperationTest {
 
         assertThat(bench.bench.fleet.applied())
                 .contains("%1$s/load-balancer/ready.%1$s".formatted(both.name()));
+    }
+
+    @Test
+    void aCordonThatNobodyCanLiftIsNamed() throws Exception {
+        var bench = needing(1, Duration.ofSeconds(90));
+        bench.bench.fleet.faultForEver("s1/node/uncordon", new StepOutcome.Unknown("contact lost"));
+
+        var ended = cancelledAt("s1/host/reboot", bench);
+
+        assertThat(ended.causes())
+                .singleElement()
+                .satisfies(it -> {
+                    assertThat(it.cause()).contains("s1/node/uncordon");
+                    assertThat(it.remedy()).contains("davit operations resume " + ended.id());
+                });
+    }
+
+    private static OperationRecord cancelledAt(String step, ExecutorBench bench) throws Exception {
+        var operation = bench.accept(false);
+        var cancellation = new Cancellation();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var running =
+                    threads.submit(() ->
+                            bench.executor.run(
+                                    bench.executor.feed(operation), cancellation, false));
+            await().until(() -> bench.bench.fleet.applied().contains(step));
+            cancellation.ask();
+            return running.get();
+        }
     }
 }

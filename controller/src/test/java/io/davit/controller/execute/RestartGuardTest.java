@@ -131,9 +131,10 @@ class RestartGuardTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"s, control-plane, k3s", "e, etcd, etcd"})
-    void anotherVersionAndARebootWaitForAllOthersWhateverIsAllowed(
-            String kind, String role, String program) throws InterruptedException {
+    @CsvSource({"s, control-plane", "e, etcd"})
+    void anotherVersionAndARebootWaitForAllOthersWhateverIsAllowed(String kind, String role)
+            throws InterruptedException {
+        var its = Role.of(role).orElseThrow();
         Function<String, ProbeReading> well = it -> kind.equals("e") ? member(it, true) : ready();
         var guard = new RestartGuard(new Answering());
         answers.put(kind + 2, well.apply(kind + 2));
@@ -142,7 +143,7 @@ class RestartGuardTest {
         for (String state : List.of("1 is away", "1 does not serve (connection refused)")) {
             assertThat(
                             List.of(
-                                    forbids(kind + 3, role, program, true),
+                                    guard.waitsForOthers(cluster(), id(kind + 3), its),
                                     guard.forbidsReboot(cluster(), id(kind + 3), true)))
                     .allSatisfy(it ->
                             assertThat(it)
@@ -152,20 +153,17 @@ class RestartGuardTest {
                                     .contains(kind + state));
             answers.put(kind + 1, refusing(role));
         }
-        assertThat(forbids(kind + 1, role, program, false)).as("it is down itself").isEmpty();
+        assertThat(guard.waitsForOthers(cluster(), id(kind + 1), its))
+                .as("it is down itself")
+                .isEmpty();
 
         answers.put(kind + 1, well.apply(kind + 1));
-        assertThat(forbids(kind + 3, role, program, false)).isEmpty();
+        assertThat(guard.waitsForOthers(cluster(), id(kind + 3), its)).isEmpty();
     }
 
     private Optional<StepOutcome> forbids(String host, String role, boolean allowDowntime)
             throws InterruptedException {
-        return forbids(host, role, "x", allowDowntime);
-    }
 
-    private Optional<StepOutcome> forbids(
-            String host, String role, String because, boolean allowDowntime)
-            throws InterruptedException {
         String unit = role.equals("etcd") ? "etcd" : "k3s";
         var step =
                 Step.of(
@@ -174,7 +172,7 @@ class RestartGuardTest {
                                         unit,
                                         Desired.RUNNING,
                                         Map.of(),
-                                        List.of(because),
+                                        List.of("x"),
                                         allowDowntime),
                                 new Reason(Reason.Why.INPUTS_CHANGED, "x"),
                                 Deadlines.SERVICE)

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -31,6 +32,8 @@ record ClusterFile(
         String upgrade) {
 
     static final String NAME = "life";
+    private static final Pattern HOLD = Pattern.compile("holdWorkersAt: (\\S+), ");
+
     static final List<String> K3S =
             List.of("v1.33.2+k3s1", "v1.34.1+k3s1", "v1.35.0+k3s1", "v1.36.4+k3s1");
     static final List<String> ETCD = List.of("3.5.33", "3.6.14");
@@ -100,6 +103,24 @@ record ClusterFile(
 
     private ClusterFile with(SortedMap<String, Host> next) {
         return new ClusterFile(next, k3s, etcd, virtualIp, otherPort, setting, upgrade);
+    }
+
+    /** The same where workers stay at this version, or follow again where they were held. */
+    ClusterFile holdingWorkers(int at) {
+        String next =
+                HOLD.matcher(upgrade).find()
+                        ? HOLD.matcher(upgrade).replaceFirst("")
+                        : "{holdWorkersAt: %s, %s".formatted(K3S.get(at), upgrade.substring(1));
+        return new ClusterFile(hosts, k3s, etcd, virtualIp, otherPort, setting, next);
+    }
+
+    /** What a node with these roles is to run. */
+    String k3sOf(Set<Role> roles) {
+        var held = HOLD.matcher(upgrade);
+        return K3S.get(
+                !roles.contains(Role.CONTROL_PLANE) && held.find()
+                        ? Math.min(k3s, K3S.indexOf(held.group(1)))
+                        : k3s);
     }
 
     ClusterFile withVersions(int nextK3s, int nextEtcd) {

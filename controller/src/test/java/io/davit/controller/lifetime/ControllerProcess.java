@@ -132,7 +132,7 @@ record ControllerProcess(
                         new Acceptance(changes, records),
                         planner,
                         new Preflight(agents),
-                        new PlanChecks(agents, material, material),
+                        new PlanChecks(agents, material, material, "0.1.0"),
                         new SnapshotSource(agents, snapshots),
                         operations,
                         new OperationIds(clock, random, ids(stored)),

@@ -127,6 +127,9 @@ final class Edits {
     }
 
     ClusterFile upgrade(ClusterFile file, Random random) {
+        if (random.nextInt(5) == 0) {
+            return file.holdingWorkers(random.nextInt(file.k3s() + 1));
+        }
         return random.nextInt(3) > 0
                 ? file.withVersions(
                         Math.min(file.k3s() + 1 + random.nextInt(2), ClusterFile.K3S.size() - 1),

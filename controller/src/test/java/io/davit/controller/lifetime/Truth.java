@@ -48,7 +48,12 @@ final class Truth {
         for (NodeState node : fleet.nodes()) {
             if (node.unschedulable()
                     || !node.ready().equals("True")
-                    || !node.kubeletVersion().equals(ClusterFile.K3S.get(file.k3s()))) {
+                    || !node.kubeletVersion()
+                            .equals(
+                                    file.k3sOf(
+                                            file.host(node.name())
+                                                    .map(Host::roles)
+                                                    .orElse(Set.of())))) {
                 throw new AssertionError("left so: " + node);
             }
         }

@@ -3,10 +3,12 @@ package io.davit.controller.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.controller.Bench;
+import io.davit.controller.Facts;
 import io.davit.controller.Specs;
 import io.davit.controller.spec.ValidSpec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -328,5 +330,39 @@ class BalancedRestartTest {
         bench.allowDowntime = true;
         assertThat(bench.run(bench.plan(), Integer.MAX_VALUE)).isEmpty();
         assertThat(bench.plan().converged()).isTrue();
+    }
+
+    @Test
+    void aLoadBalancerThatIsDownIsStartedBeforeAnotherRestarts() {
+        var bench = built();
+        bench.fleet.restartWanted(bench.id("e1"), "load-balancer", "haproxy");
+        bench.fleet.kill(bench.id("e2"), "load-balancer", "keepalived");
+
+        assertThat(step(bench.plan(), "e1/load-balancer/service.haproxy").dependsOn())
+                .contains("e2/load-balancer/await");
+    }
+
+    @Test
+    void aLoadBalancerThatOnlyComesStandsInForNobody() {
+        var bench = new Bench(with("12, roles: [etcd, load-balancer]", "12, roles: [etcd]"), 5);
+        bench.run(bench.plan(), Integer.MAX_VALUE);
+        bench.fleet.restartWanted(bench.id("e1"), "load-balancer", "haproxy");
+        bench.accept(Specs.ha());
+
+        assertThat(bench.plan().blockers()).asString().contains("cannot restart haproxy on e1");
+    }
+
+    @Test
+    void theHolderOfTheVirtualIpRestartsLast() {
+        var bench = built();
+        List.of("e1", "e2")
+                .forEach(it ->
+                        bench.fleet.restartWanted(bench.id(it), "load-balancer", "keepalived"));
+        bench.fleet.facts(
+                bench.id("e1"),
+                it -> Facts.with(it, Map.of("addresses", List.of("198.18.0.11", "198.18.0.100"))));
+
+        assertThat(step(bench.plan(), "e1/load-balancer/service.keepalived").dependsOn())
+                .contains("e2/load-balancer/await");
     }
 }

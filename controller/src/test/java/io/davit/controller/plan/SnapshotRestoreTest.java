@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cluster goes back to a snapshot, wherever that is interrupted. */
 public class SnapshotRestoreTest {
@@ -418,18 +420,7 @@ public class SnapshotRestoreTest {
                 .extracting(Blocker::remedy)
                 .containsExactly("bring it back; or switch the machine off, and say --off s1");
 
-        var asked = bench.restore.orElseThrow();
-        bench.restore =
-                Optional.of(
-                        new Approval.Restore(
-                                asked.name(),
-                                asked.takenAt(),
-                                asked.sha256(),
-                                asked.sizeBytes(),
-                                asked.revisions(),
-                                asked.after(),
-                                asked.joined(),
-                                Set.of("s1")));
+        sayOff(bench, "s1");
         bench.fleet.kill(bench.id("s1"), "control-plane", "k3s");
         assertThat(bench.plan().blockers()).isEmpty();
         assertThat(bench.run(bench.plan(), ALL)).isEmpty();
@@ -449,5 +440,44 @@ public class SnapshotRestoreTest {
                 .extracting(Blocker::remedy)
                 .containsExactly(
                         "bring it back; or put another machine in its place: --replace e2");
+    }
+
+    private static void sayOff(Bench bench, String host) {
+        var asked = bench.restore.orElseThrow();
+        bench.restore =
+                Optional.of(
+                        new Approval.Restore(
+                                asked.name(),
+                                asked.takenAt(),
+                                asked.sha256(),
+                                asked.sizeBytes(),
+                                asked.revisions(),
+                                asked.after(),
+                                asked.joined(),
+                                Set.of(host)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"s1, control-plane, k3s", "w1, worker, k3s-agent"})
+    void whoHasDiedOfTheNewerVersionFollowsTheWayBackLater(String host, String role, String unit) {
+        var bench = upgradedSince();
+        bench.fleet.kill(bench.id(host), role, unit);
+        bench.fleet.connected(bench.id(host), false);
+        assertThat(bench.plan().blockers())
+                .singleElement()
+                .satisfies(it -> assertThat(it.remedy()).endsWith("--off " + host));
+
+        sayOff(bench, host);
+        assertThat(bench.plan().warnings())
+                .anyMatch(it -> it.startsWith(host + " keeps the newer k3s"));
+        settles(bench);
+        bench.restore = Optional.empty();
+        assertThat(bench.plan().blockers()).isEmpty();
+
+        bench.fleet.connected(bench.id(host), true);
+        settles(bench);
+        assertThat(bench.fleet.nodes())
+                .extracting(NodeState::kubeletVersion)
+                .containsOnly("v1.33.2+k3s1");
     }
 }

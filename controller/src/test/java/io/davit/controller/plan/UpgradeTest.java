@@ -576,4 +576,38 @@ class UpgradeTest {
         assertThat(plan.blockers()).isEmpty();
         assertThat(plan.concerns()).asString().contains("etcd goes back", older);
     }
+
+    /** Else a host that is refused would start with the next version whenever it dies. */
+    @Test
+    void theGuardIsAskedBeforeADrainAndAgainBeforeAProgramIsInPlace() {
+        String file = file(OLD, "3.5.33").replace("[control-plane]", "[control-plane, worker]");
+        var bench = new Bench(Specs.read(file), 1);
+        assertThat(bench.run(bench.plan(), ALL)).isEmpty();
+        write(bench, file.replace(OLD, NEW).replace("3.5.33", "3.6.14") + CAREFUL);
+
+        assertThat(ids(bench.plan()))
+                .containsSubsequence(
+                        "e2/etcd/may-upgrade",
+                        "e2/etcd/artifact.etcd",
+                        "s2/control-plane/may-drain",
+                        "s2/node/cordon",
+                        "s2/control-plane/drained",
+                        "s2/control-plane/may-upgrade",
+                        "s2/control-plane/artifact.k3s");
+        assertThat(ids(downgrading().plan()))
+                .as("the way back")
+                .noneMatch(it -> it.endsWith("may-upgrade"));
+    }
+
+    /** A kubelet calls itself healthy whatever becomes of its node. */
+    @Test
+    void aNodeHasToBeReadyAtTheEndOfItsSoak() {
+        var bench = built(OLD, "3.6.14");
+        write(bench, file(NEW, "3.6.14") + "  upgrade: {soak: 5m}\n");
+        var plan = bench.plan();
+
+        assertThat(before(plan, "w2/worker/await-endpoint"))
+                .contains("w1/worker/soaked", "s3/control-plane/soaked");
+        assertThat(step(plan, "w1/worker/soaked").work().toString()).contains("node-ready");
+    }
 }

@@ -10,8 +10,11 @@ import io.davit.controller.health.ProbeDetails.RequestedApi;
 import io.davit.controller.health.ProbeDetails.RequestedApis;
 import io.davit.controller.health.ProbeDetails.Webhook;
 import io.davit.controller.health.ProbeDetails.Webhooks;
+import io.davit.controller.health.ProbeDetails.Workload;
+import io.davit.controller.health.ProbeDetails.Workloads;
 import io.davit.controller.plan.AgentWork.RunAction;
 import io.davit.controller.plan.ProbeCall;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +39,9 @@ public final class SimulatedApi {
     /** Names of workloads that lack Pods, and of CronJobs whose Jobs fail. */
     public final Set<String> unwell = new TreeSet<>();
 
+    /** Of kube-system: what lacks Pods now, by the version of k3s that a server runs. */
+    public final Map<String, List<String>> lackingWith = new TreeMap<>();
+
     /** Why nothing of it is told; empty: it is. */
     public String error = "";
 
@@ -52,6 +58,13 @@ public final class SimulatedApi {
             case "held-pods" -> new HeldPods(on(call.args().getOrDefault("name", "")));
             default -> ProbeDetails.NONE;
         };
+    }
+
+    ProbeDetails systemWorkloads(String k3s) {
+        return new Workloads(
+                lackingWith.getOrDefault(k3s, List.of()).stream()
+                        .map(name -> new Workload(name, 0, 1, "ImagePullBackOff", Duration.ZERO))
+                        .toList());
     }
 
     private List<HeldPod> on(String node) {

@@ -57,6 +57,7 @@ public final class SimulatedFleet implements Agents {
     private final Map<String, StepOutcome> journal = new HashMap<>();
     private final Map<String, StepOutcome> faults = new HashMap<>();
     private final Map<String, StepOutcome> lastingFaults = new HashMap<>();
+    private final Set<String> refused = new HashSet<>();
     private final Set<String> contactLostAfter = new HashSet<>();
     private final List<String> applied = new ArrayList<>();
     private final Map<HostId, Long> epochs = new TreeMap<>();
@@ -177,12 +178,17 @@ public final class SimulatedFleet implements Agents {
         host(id).role(role).unit(unit).startedWith.put("template", "0");
     }
 
-    /** After this step has taken effect, its host's session ends before the result is told. */
+    /** Its agent says so when it is asked to check this step. */
+    public synchronized void refuses(String stepId) {
+        refused.add(stepId);
+    }
+
     /** Certificates that k3s has made for itself on this host end soon. */
     public synchronized void certificatesEnd(HostId id, String role) {
         host(id).role(role).certificatesEnd = true;
     }
 
+    /** After this step has taken effect, its host's session ends before the result is told. */
     public synchronized void loseContactAfter(String stepId) {
         contactLostAfter.add(stepId);
     }
@@ -484,8 +490,14 @@ public final class SimulatedFleet implements Agents {
         reach(id);
         return commands.stream()
                 .<CheckResult>map(command ->
-                        new CheckResult.WouldChange(
-                                command.stepId(), command.work().what(), "", List.of(), false))
+                        refused.contains(command.stepId())
+                                ? new CheckResult.Refused(command.stepId(), "no such action")
+                                : new CheckResult.WouldChange(
+                                        command.stepId(),
+                                        command.work().what(),
+                                        "",
+                                        List.of(),
+                                        false))
                 .toList();
     }
 

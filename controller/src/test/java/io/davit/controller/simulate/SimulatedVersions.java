@@ -77,7 +77,7 @@ final class SimulatedVersions {
     }
 
     private void server(SimulatedHost host, Optional<K3sVersion> before, K3sVersion version) {
-        before.filter(it -> it.compareTo(version) > 0)
+        before.filter(it -> it.minor() > version.minor())
                 .ifPresent(it ->
                         violations.add(
                                 "the server of %s goes back from %s to %s"

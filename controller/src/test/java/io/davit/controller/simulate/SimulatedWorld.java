@@ -392,7 +392,19 @@ final class SimulatedWorld {
                             serverAnswers(host)
                                     && nodes.kubeletVersion(call.args().getOrDefault("name", ""))
                                             .equals(call.args().get("version"));
-                    case "control-plane node-states" -> serverAnswers(host);
+                    case "control-plane node-booted" ->
+                            serverAnswers(host)
+                                    && hosts.stream()
+                                            .filter(it ->
+                                                    call.args()
+                                                            .getOrDefault("name", "")
+                                                            .equals(nodeNames.get(it.id.value())))
+                                            .anyMatch(it ->
+                                                    !it.facts
+                                                            .bootId()
+                                                            .equals(call.args().get("before")));
+                    case "control-plane node-states", "control-plane workloads" ->
+                            serverAnswers(host);
                     case "control-plane requested-apis",
                             "control-plane webhooks",
                             "control-plane packaged-charts",
@@ -420,6 +432,9 @@ final class SimulatedWorld {
                     case "member" -> etcd.reading(host);
                     case "virtual-ip" -> virtualIp(host);
                     case "node-states" -> new NodeStates(nodes.all());
+                    case "workloads" ->
+                            api.systemWorkloads(
+                                    host.unit(role, "k3s").map(it -> it.program).orElse(""));
                     default -> api.details(call);
                 });
     }

@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -324,5 +325,24 @@ class SnapshotStoreTest {
         }
 
         assertThat(snapshots().of("small")).map(Snapshot::name).hasSize(4).endsWith(NEW, OLD);
+    }
+
+    @Test
+    void theBeginningOfALeapIsKeptForAMonth() throws Exception {
+        int hour = 10;
+        for (int minor : List.of(31, 32, 33, 34, 34, 34)) {
+            k3s = "v1.%d.1+k3s1".formatted(minor);
+            take("20261123-%d0000-aaaa".formatted(hour++), file(1));
+        }
+        assertThat(snapshots().of("small"))
+                .map(it -> it.origin().k3sVersion().substring(3, 5))
+                .containsExactly("34", "34", "33", "32", "31");
+
+        clock.advance(Duration.ofDays(31));
+        take("20261224-120000-aaaa", file(1));
+
+        assertThat(snapshots().of("small"))
+                .map(it -> it.origin().k3sVersion().substring(3, 5))
+                .containsExactly("34", "34", "33");
     }
 }

@@ -56,6 +56,7 @@ class SpecSchemaTest {
                 canary: w1
                 soak: 10m
                 pauseAfter: servers
+                holdWorkersAt: v1.33.2+k3s1
                 drain: {timeout: 10m, grace: 30s, onBlocked: skip, rebootsOnly: false}
                 window: {days: [sat], start: "22:00", end: "04:00", timeZone: Europe/Berlin}
                 checks: [{kind: Deployment, namespace: shop, name: web, timeout: 2m}]
@@ -127,6 +128,7 @@ class SpecSchemaTest {
                     Map.entry("checks[0].timeout", "3m"),
                     Map.entry("upgrade.soak", "11m"),
                     Map.entry("upgrade.pauseAfter", "canary"),
+                    Map.entry("upgrade.holdWorkersAt", "v1.33.3+k3s1"),
                     Map.entry("network.cni", "none"),
                     Map.entry("network.flannelBackend", "host-gw"),
                     Map.entry("network.clusterCidrs", List.of("198.19.0.0/18")),

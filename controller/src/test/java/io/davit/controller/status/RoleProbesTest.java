@@ -94,6 +94,7 @@ class RoleProbesTest {
                         "https://198.18.0.14:6443",
                         Optional.empty(),
                         Optional.empty(),
+                        "",
                         Optional.empty(),
                         List.of(),
                         Safekeeping.Problems.NONE,

@@ -229,6 +229,7 @@ public final class TestReadings {
                 "https://198.18.0.14:6443",
                 Optional.of(new Drift(drift, additions)),
                 Optional.empty(),
+                "",
                 paused,
                 versions,
                 snapshots,

@@ -87,6 +87,21 @@ final class K3sProbes {
         return details;
     }
 
+    /**
+     * The kubelet says its boot together with its conditions: from then on they are of this one.
+     */
+    ProbeDetails nodeBooted(String name, String before, Duration deadline)
+            throws ProbeFailedException, IOException, InterruptedException {
+        if (get("/api/v1/nodes/" + name, deadline)
+                .at("/status/nodeInfo/bootID")
+                .asString("")
+                .equals(before)) {
+            throw new ProbeFailedException(
+                    "node %s has said nothing since it has booted".formatted(name));
+        }
+        return ProbeDetails.NONE;
+    }
+
     private ProbeDetails.Node node(String name, Duration deadline)
             throws ProbeFailedException, IOException, InterruptedException {
         JsonNode node = get("/api/v1/nodes/" + name, deadline);

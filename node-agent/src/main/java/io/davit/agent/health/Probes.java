@@ -125,6 +125,11 @@ public final class Probes {
                             arguments.getOrDefault("name", ""),
                             arguments.getOrDefault("version", ""),
                             deadline);
+            case Probe.NodeBooted _ ->
+                    k3s.nodeBooted(
+                            arguments.getOrDefault("name", ""),
+                            arguments.getOrDefault("before", ""),
+                            deadline);
             case Probe.K3sEndpoint endpoint ->
                     k3s.endpoint(endpoint.tokenFile(), address, port, deadline);
             case Probe.EtcdNumbers _ -> EtcdNumbers.read(deadline);

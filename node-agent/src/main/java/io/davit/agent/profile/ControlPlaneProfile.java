@@ -78,6 +78,7 @@ final class ControlPlaneProfile {
                         new Probe.Node("node-registered", false),
                         new Probe.Node("node-ready", true),
                         new Probe.NodeVersion("node-version"),
+                        new Probe.NodeBooted("node-booted"),
                         new Probe.NodeStates("node-states"),
                         new Probe.RequestedApis("requested-apis"),
                         new Probe.Webhooks("webhooks"),

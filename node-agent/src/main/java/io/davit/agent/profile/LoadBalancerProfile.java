@@ -48,8 +48,14 @@ final class LoadBalancerProfile {
     private static final String KEEPALIVED =
             """
             [Unit]
-            After=haproxy.service nftables.service
+            After=haproxy.service
             StartLimitIntervalSec=0
+
+            [Service]
+            Restart=always
+            RestartSec=2
+            %s[Unit]
+            After=nftables.service
 
             [Service]
             ExecStop=-/bin/sh -c '[ -n "$$MAINPID" ] && \\
@@ -61,10 +67,8 @@ final class LoadBalancerProfile {
                   ip daddr @held tcp flags & (syn | ack) == syn drop; }; }" && \\
               sleep 1.5'
             ExecStopPost=-/bin/sh -c 'nft delete table ip davit-handover 2>/dev/null'
-            Restart=always
-            RestartSec=2
             """
-                    .formatted(KEEPALIVED_CONFIG);
+                    .formatted(Unit.AT_STOP, KEEPALIVED_CONFIG);
 
     /**
      * Short requests end within these seconds; watches and logs never do, and are not waited for.

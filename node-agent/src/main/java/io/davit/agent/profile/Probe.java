@@ -72,6 +72,16 @@ public sealed interface Probe {
         }
     }
 
+    /** A node in the API tells of another boot than this one. Arguments name, before. */
+    record NodeBooted(String name) implements Probe {
+        private static final Pattern BOOT = Pattern.compile("[0-9a-z-]{1,64}");
+
+        @Override
+        public Map<String, Pattern> arguments() {
+            return Map.of("name", NODE, "before", BOOT);
+        }
+    }
+
     /** All nodes in the API, with what Davit changes of them. */
     record NodeStates(String name) implements Probe {}
 

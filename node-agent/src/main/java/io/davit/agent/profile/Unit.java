@@ -33,6 +33,9 @@ public record Unit(
         boolean packaged,
         Optional<UnseenServers> unseenServers) {
 
+    /** A line of a template: systemd heeds what follows it without a restart. */
+    static final String AT_STOP = "# How it stops\n";
+
     private static final Pattern CONDITION = Pattern.compile("^\\{\\{\\?([a-z-]+)}}(.*)$");
 
     /** What is asked before this unit is stopped or restarted while it runs. */
@@ -97,9 +100,13 @@ public record Unit(
         return name + ".service";
     }
 
-    /** Digest of the template: an input of its own, since a new agent may bring a new text. */
+    /**
+     * Digest of the template up to {@link #AT_STOP}: an input of its own, since a new agent may
+     * bring a new text.
+     */
     public String templateDigest() {
-        return Digests.sha256Hex(template);
+        int end = template.indexOf(AT_STOP);
+        return Digests.sha256Hex(end < 0 ? template : template.substring(0, end));
     }
 
     /**

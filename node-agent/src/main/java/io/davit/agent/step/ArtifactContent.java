@@ -46,7 +46,7 @@ final class ArtifactContent {
         Artifact artifact =
                 profile.artifact(ensure.getArtifact())
                         .orElseThrow(() ->
-                                StepEnded.failed(
+                                StepEnded.refused(
                                         "cannot fetch \"%s\": role %s has no such artifact"
                                                 .formatted(
                                                         Names.printable(ensure.getArtifact()),

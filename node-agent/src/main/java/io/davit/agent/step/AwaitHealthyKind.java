@@ -51,7 +51,7 @@ final class AwaitHealthyKind implements StepKind {
         }
         for (ProbeCall call : await.getProbesList()) {
             if (profile.probe(call.getProbe()).isEmpty()) {
-                throw StepEnded.failed(
+                throw StepEnded.refused(
                         "cannot wait for \"%s\": role %s has no such probe"
                                 .formatted(Names.printable(call.getProbe()), profile.role()));
             }

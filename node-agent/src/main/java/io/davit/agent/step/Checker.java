@@ -51,7 +51,8 @@ final class Checker {
             result.setCannotTell(
                     CannotTell.newBuilder()
                             .setWhy(String.valueOf(e.getMessage()))
-                            .setRemedy(e.outcome().getBlocked().getRemedy()));
+                            .setRemedy(e.outcome().getBlocked().getRemedy())
+                            .setRefused(e.isRefused()));
         } catch (IOException | RuntimeException e) {
             result.setCannotTell(CannotTell.newBuilder().setWhy(String.valueOf(e.getMessage())));
         }

@@ -94,7 +94,7 @@ final class EnsureCertificateKind implements StepKind {
             throws StepEnded {
         return profile.certificate(ensure.getSlot())
                 .orElseThrow(() ->
-                        StepEnded.failed(
+                        StepEnded.refused(
                                 "cannot make certificate \"%s\": role %s has no such slot"
                                         .formatted(
                                                 Names.printable(ensure.getSlot()),

@@ -92,7 +92,7 @@ final class EnsurePackageKind implements StepKind {
         }
         return profile.osPackage(ensure.getPackage())
                 .orElseThrow(() ->
-                        StepEnded.failed(
+                        StepEnded.refused(
                                 "cannot install \"%s\": role %s has no such package"
                                         .formatted(
                                                 Names.printable(ensure.getPackage()),

@@ -69,7 +69,7 @@ final class EnsureServiceKind implements StepKind {
         }
         return profile.unit(ensure.getUnit())
                 .orElseThrow(() ->
-                        StepEnded.failed(
+                        StepEnded.refused(
                                 "cannot keep \"%s\": role %s has no such unit"
                                         .formatted(
                                                 Names.printable(ensure.getUnit()),
@@ -172,7 +172,7 @@ final class EnsureServiceKind implements StepKind {
         try {
             return unit.render(ensure.getParametersMap());
         } catch (IllegalArgumentException e) {
-            throw StepEnded.failed("cannot write unit " + unit.name() + ": " + e.getMessage());
+            throw StepEnded.refused("cannot write unit " + unit.name() + ": " + e.getMessage());
         }
     }
 

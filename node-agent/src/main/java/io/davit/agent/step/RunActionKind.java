@@ -64,20 +64,20 @@ final class RunActionKind implements StepKind {
         Action action =
                 profile.action(run.getAction())
                         .orElseThrow(() ->
-                                StepEnded.failed(
+                                StepEnded.refused(
                                         "cannot run \"%s\": role %s has no such action"
                                                 .formatted(
                                                         Names.printable(run.getAction()),
                                                         profile.role())));
         if (!action.arguments().keySet().equals(run.getArgsMap().keySet())) {
-            throw StepEnded.failed(
+            throw StepEnded.refused(
                     "cannot run %s: arguments %s are needed"
                             .formatted(action.name(), action.arguments().keySet()));
         }
         for (Map.Entry<String, String> argument : run.getArgsMap().entrySet()) {
             Pattern grammar = action.arguments().get(argument.getKey());
             if (grammar == null || !grammar.matcher(argument.getValue()).matches()) {
-                throw StepEnded.failed(
+                throw StepEnded.refused(
                         "cannot run %s: argument %s is \"%s\""
                                 .formatted(
                                         action.name(),

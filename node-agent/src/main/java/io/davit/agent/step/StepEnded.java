@@ -13,8 +13,15 @@ final class StepEnded extends Exception {
 
     private final transient Outcome outcome;
 
+    private final boolean refused;
+
     private StepEnded(String why, Outcome outcome) {
+        this(why, outcome, false);
+    }
+
+    private StepEnded(String why, Outcome outcome, boolean refused) {
         super(why);
+        this.refused = refused;
         this.outcome = outcome;
     }
 
@@ -33,6 +40,15 @@ final class StepEnded extends Exception {
 
     static StepEnded failed(String why, List<String> logLines) {
         return failed(Failed.newBuilder().setWhy(why).addAllLogLines(logLines));
+    }
+
+    /** It fails whatever is so on the host: this agent does not accept such a step. */
+    static StepEnded refused(String why) {
+        return new StepEnded(why, failed(why).outcome, true);
+    }
+
+    boolean isRefused() {
+        return refused;
     }
 
     /** The host is not what the plan was made on. */

@@ -125,7 +125,7 @@ final class StepRunner {
         return catalogue
                 .profile(step.getRole())
                 .orElseThrow(() ->
-                        StepEnded.failed(
+                        StepEnded.refused(
                                 "cannot do step %s: there is no role \"%s\""
                                         .formatted(
                                                 Names.printable(step.getStepId()),
@@ -135,7 +135,7 @@ final class StepRunner {
     StepKind kind(Step step) throws StepEnded {
         return kinds.of(step)
                 .orElseThrow(() ->
-                        StepEnded.failed(
+                        StepEnded.refused(
                                 "cannot do step %s: this agent does not know its kind"
                                         .formatted(Names.printable(step.getStepId()))));
     }

@@ -63,7 +63,7 @@ final class StoreBlobKind implements StepKind {
         }
         return profile.blob(blob)
                 .orElseThrow(() ->
-                        StepEnded.failed(
+                        StepEnded.refused(
                                 "cannot make \"%s\": role %s has no such blob"
                                         .formatted(Names.printable(blob), profile.role())));
     }

@@ -74,7 +74,7 @@ final class WriteFileKind implements StepKind {
     private static Slot slot(WriteFile write, Profile profile) throws StepEnded {
         return profile.slot(write.getSlot())
                 .orElseThrow(() ->
-                        StepEnded.failed(
+                        StepEnded.refused(
                                 "cannot write \"%s\": role %s has no such slot"
                                         .formatted(
                                                 Names.printable(write.getSlot()), profile.role())));
@@ -88,14 +88,14 @@ final class WriteFileKind implements StepKind {
             return;
         }
         if (write.getContent().size() > slot.limitBytes()) {
-            throw StepEnded.failed(
+            throw StepEnded.refused(
                     "cannot write %s: %d bytes, at most %d are allowed"
                             .formatted(slot.name(), write.getContent().size(), slot.limitBytes()));
         }
         try {
             slot.validator().validate(write.getContent().toByteArray());
         } catch (IllegalArgumentException e) {
-            throw StepEnded.failed("cannot write " + slot.name() + ": " + e.getMessage());
+            throw StepEnded.refused("cannot write " + slot.name() + ": " + e.getMessage());
         }
     }
 

@@ -126,7 +126,7 @@ final class ProbesTest {
                         200,
                         """
                         {"metadata":{"uid":"u-1"},"status":{"nodeInfo":
-                        {"kubeletVersion":"v1.34.1+k3s1"},"conditions":[
+                        {"kubeletVersion":"v1.34.1+k3s1","bootID":"b-2"},"conditions":[
                         {"type":"MemoryPressure","status":"False"},
                         {"type":"Ready","status":"False","reason":"KubeletNotReady",
                         "message":"cni plugin not initialized"}]}}
@@ -140,6 +140,10 @@ final class ProbesTest {
         assertThat(read("control-plane", "node-version", at("v1.34.1+k3s1")).ok()).isTrue();
         assertThat(read("control-plane", "node-version", at("v1.34.2+k3s1")).error())
                 .isEqualTo("node w1 runs v1.34.1+k3s1");
+        assertThat(read("control-plane", "node-booted", Map.of("name", "w1", "before", "b-1")).ok())
+                .isTrue();
+        assertThat(read("control-plane", "node-booted", Map.of("name", "w1", "before", "b-2")).ok())
+                .isFalse();
         assertThat(ready.ok()).isFalse();
         assertThat(ready.error()).isEqualTo("node w1 is not ready: cni plugin not initialized");
         assertThat(ready.details())

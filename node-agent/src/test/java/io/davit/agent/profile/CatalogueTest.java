@@ -152,4 +152,15 @@ final class CatalogueTest {
             assertThatThrownBy(() -> unit.render(bad)).isInstanceOf(IllegalArgumentException.class);
         }
     }
+
+    @Test
+    void howAUnitStopsRestartsNothing() {
+        String starts = "[Service]\nRestart=always\n";
+
+        assertThat(
+                        Unit.dropIn("a", starts + Unit.AT_STOP + "ExecStop=/bin/true\n", List.of())
+                                .templateDigest())
+                .isEqualTo(Unit.dropIn("a", starts, List.of()).templateDigest())
+                .isNotEqualTo(Unit.dropIn("a", starts + "Nice=1\n", List.of()).templateDigest());
+    }
 }

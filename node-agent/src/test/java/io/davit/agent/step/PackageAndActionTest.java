@@ -297,6 +297,14 @@ final class PackageAndActionTest {
                                     .getFirst()
                                     .hasCannotTell())
                     .isTrue();
+            assertThat(
+                            harness.engine()
+                                    .check(
+                                            List.of(
+                                                    run("greet", Map.of("name", "davit")),
+                                                    run("reboot", Map.of()))))
+                    .map(it -> it.getCannotTell().getRefused())
+                    .containsExactly(false, true);
         }
     }
 

@@ -370,7 +370,7 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                             .ifPresent(healthy::add);
                 }
                 if (running.anyOtherServer() || upgrade && !running.anyWorkerAsWanted()) {
-                    soak(context, draft, server).ifPresent(healthy::add);
+                    healthy.addAll(soak(context, draft, server));
                 }
             }
         }
@@ -417,11 +417,14 @@ public final class ControlPlaneRole implements CredentialedPlanner {
             List<String> healthy) {
         var drain = new BackendDrain(context, draft, server.host().name());
         var node = new NodeTurn(context, draft, server.host());
-        if (server.service().restartsForUpgrade()) {
+        boolean upgrade =
+                server.service().restartsForUpgrade()
+                        && new RunningVersions(context).isOlderK3s(server.host());
+        if (upgrade) {
             if (drain.leftovers().isEmpty()) { // else its restart is all that is left of its turn
-
                 healthy.addAll(TurnGate.before(context, draft, server.host(), healthy));
             }
+            TurnGate.othersServe(draft, server.host(), Role.CONTROL_PLANE, "may-drain", healthy);
             node.drainForUpgrade(healthy);
         }
         if (drain.applies()) {
@@ -441,6 +444,9 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                             new Reason(Why.ORDER, "no new connections"),
                             List.of());
         }
+        if (upgrade) {
+            TurnGate.othersServe(draft, server.host(), Role.CONTROL_PLANE, "may-upgrade", healthy);
+        }
         server.service().draft(server.joined(), downtime, healthy);
         String ready = joins(context, server);
         healthy.add(ready);
@@ -448,11 +454,11 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                 drain.applies() ? drain.end(List.of(ready)) : drain.endLeftovers(List.of(ready)));
         if (new RunningVersions(context).isOtherK3s(server.host())) {
             node.giveBack(List.of(ready)).ifPresent(healthy::add);
-            soak(context, draft, server).ifPresent(healthy::add);
+            healthy.addAll(soak(context, draft, server));
         }
     }
 
-    private static Optional<String> soak(PlanContext context, PlanBuilder draft, Server server) {
+    private static List<String> soak(PlanContext context, PlanBuilder draft, Server server) {
         return Soak.draft(context, draft, server.host(), ROLE, ProbeCall.of("readyz"));
     }
 
@@ -478,7 +484,7 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                 Stream.of(
                                 Optional.of(ProbeCall.of("readyz")),
                                 NodeVersion.awaited(context, server.host()),
-                                Optional.of(node(context, server.host().name())))
+                                Optional.of(context.nodeIsUp(server.host())))
                         .flatMap(Optional::stream)
                         .toList(),
                 Deadlines.NODE_READY,
@@ -510,11 +516,5 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                 new RunAction("node-forget-password", Map.of("name", name, "uid", "")),
                 new Reason(Why.REPLACED, "its password"),
                 List.of());
-    }
-
-    /** Without a CNI a node never gets Ready; then it is enough that it is registered. */
-    private static ProbeCall node(PlanContext context, String name) {
-        boolean none = context.spec().network().cni().equals("none");
-        return new ProbeCall(none ? "node-registered" : "node-ready", Map.of("name", name));
     }
 }

@@ -98,6 +98,13 @@ final class Established {
                 before.addAll(draft.after(Milestone.MAY_UPGRADE));
                 healthy.addAll(
                         TurnGate.window(context, draft, member.member().host() + ".etcd", before));
+                before.addAll(healthy);
+                TurnGate.othersServe(
+                        draft,
+                        context.host(member.member().host()),
+                        Role.ETCD,
+                        "may-upgrade",
+                        before.stream().distinct().toList());
             }
             serve(member, downtime, List.copyOf(healthy)).ifPresent(healthy::add);
             if (member.equals(restarting.getFirst())) {

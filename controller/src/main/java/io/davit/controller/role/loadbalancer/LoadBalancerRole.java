@@ -2,6 +2,7 @@ package io.davit.controller.role.loadbalancer;
 
 import io.davit.common.Cidr;
 import io.davit.controller.observe.HostFacts.NetworkInterface;
+import io.davit.controller.observe.RoleInventory.UnitState;
 import io.davit.controller.plan.Blocker;
 import io.davit.controller.plan.BoundHost;
 import io.davit.controller.plan.Content;
@@ -30,6 +31,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Plans load balancers.
@@ -69,7 +71,7 @@ public final class LoadBalancerRole implements LoadBalancerPlanner {
         var waits = new ArrayList<String>();
         var inOrder =
                 context.here(Role.LOAD_BALANCER).stream()
-                        .sorted(Comparator.comparing(host -> joined(context, host) ? 0 : 1))
+                        .sorted(Comparator.comparing(host -> turn(context, host)))
                         .toList();
         for (BoundHost host : inOrder) {
             boolean joined = joined(context, host);
@@ -83,12 +85,28 @@ public final class LoadBalancerRole implements LoadBalancerPlanner {
         context.spec().endpoint().virtualIp().ifPresent(ip -> oneHolder(context, draft, ip, waits));
     }
 
+    /** Who serves nothing goes first, the holder of the virtual IP last; then those that come. */
+    private static int turn(PlanContext context, BoundHost host) {
+        if (!joined(context, host)) {
+            return 3;
+        }
+        boolean runs =
+                Stream.of(HAPROXY, KEEPALIVED)
+                        .limit(context.spec().endpoint().virtualIp().isPresent() ? 2 : 1)
+                        .allMatch(unit ->
+                                host.inventory(ROLE)
+                                        .unit(unit)
+                                        .filter(UnitState::active)
+                                        .isPresent());
+        return !runs ? 0 : context.holdsVirtualIp(host) ? 2 : 1;
+    }
+
     /** After any change there, and while two have it; nobody waits for this. */
     private static void oneHolder(
             PlanContext context, PlanBuilder draft, String virtualIp, List<String> waits) {
         List<String> holders =
                 context.here(Role.LOAD_BALANCER).stream()
-                        .filter(host -> has(host, virtualIp))
+                        .filter(context::holdsVirtualIp)
                         .map(BoundHost::name)
                         .toList();
         if (!waits.isEmpty() || holders.size() > 1) {
@@ -106,17 +124,11 @@ public final class LoadBalancerRole implements LoadBalancerPlanner {
         }
     }
 
-    private static boolean has(BoundHost host, String address) {
-        return host.observed()
-                .observation()
-                .filter(it -> it.facts().addresses().contains(address))
-                .isPresent();
-    }
-
     /** Of a restart, which only another text of the unit needs. */
     private static Downtime downtime(PlanContext context) {
         return new Downtime(
-                context.here(Role.LOAD_BALANCER).size() == 1,
+                context.here(Role.LOAD_BALANCER).stream().filter(it -> joined(context, it)).count()
+                        == 1,
                 "the Kubernetes API is away while its only load balancer restarts",
                 "no other load balancer is here");
     }

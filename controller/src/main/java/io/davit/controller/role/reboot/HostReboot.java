@@ -18,7 +18,6 @@ import io.davit.controller.role.BackendDrain;
 import io.davit.controller.spec.Role;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * One host's reboot.
@@ -72,7 +71,7 @@ final class HostReboot {
         } else if (recovery.isWell() && !context.isCordonedByUs(host)) {
             return false;
         }
-        String well = recovery.await();
+        String well = recovery.await(bootId);
         new BackendDrain(context, draft, host.name()).endLeftovers(List.of(well));
         new NodeTurn(context, draft, host).giveBack(List.of(well));
         return true;
@@ -111,13 +110,13 @@ final class HostReboot {
                         .with(Effect.RESTART));
         awaitBoot();
         var well = new ArrayList<String>();
-        String last = new Recovery(context, draft, host).await();
+        String last = new Recovery(context, draft, host).await(bootId);
         well.add(last);
         if (balanced) {
             well.addAll(clients.end(List.of(last)));
         }
         node.giveBack(List.of(last)).ifPresent(well::add);
-        soak().ifPresent(well::add);
+        well.addAll(soak());
         return well;
     }
 
@@ -138,8 +137,8 @@ final class HostReboot {
                         .about(host.name(), "host"));
     }
 
-    /** Drafts that its last role stays well for as long as the spec wants; the id of the step. */
-    Optional<String> soak() {
+    /** Drafts that its last role stays well for as long as the spec wants; the ids of the steps. */
+    List<String> soak() {
         var role = host.ownRoles().getLast();
         String probe =
                 switch (role) {

@@ -1,6 +1,8 @@
 package io.davit.controller.role.reboot;
 
 import io.davit.controller.plan.BoundHost;
+import io.davit.controller.plan.NodeTurn;
+import io.davit.controller.plan.PlanContext;
 import io.davit.controller.spec.Role;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,7 +15,7 @@ final class RebootOutline {
     private RebootOutline() {}
 
     /** Lines; none where nobody boots. */
-    static List<String> of(List<BoundHost> hosts) {
+    static List<String> of(PlanContext context, List<BoundHost> hosts) {
         var lines = new ArrayList<String>();
         var byRole = new LinkedHashMap<Role, List<BoundHost>>();
         hosts.forEach(host ->
@@ -22,7 +24,11 @@ final class RebootOutline {
         byRole.forEach((role, alike) ->
                 lines.add("%d. %s".formatted(lines.size() + 1, said(role, alike))));
         if (!hosts.isEmpty()) {
-            lines.add("each is drained first, and well again before the next one boots");
+            lines.add(
+                    "each is well again before the next one, or the next batch of workers, boots");
+        }
+        if (hosts.stream().anyMatch(it -> it.spec().isNode())) {
+            lines.add("each node is drained first" + NodeTurn.ruleForReboot(context));
         }
         return lines;
     }

@@ -61,7 +61,7 @@ final class RebootRules {
     /** One that is down may be what the last patch day has left, and the next would follow it. */
     private static void oneAtATime(
             PlanContext context, List<BoundHost> hosts, Role role, PlanBuilder draft) {
-        Predicate<BoundHost> up = it -> it.here() && new Recovery(context, draft, it).runs(role);
+        Predicate<BoundHost> up = it -> it.here() && new Recovery(context, draft, it).serves(role);
         if (hosts.stream().filter(it -> it.has(role)).noneMatch(up)) {
             return;
         }
@@ -69,7 +69,9 @@ final class RebootRules {
             String rule = ", and no other %s host boots meanwhile".formatted(role.text());
             if (role == Role.WORKER) {
                 draft.warn(
-                        down.name() + " is away: if it is since its reboot, others may follow it");
+                        "%s %s: if that is since its reboot, others may follow it"
+                                .formatted(
+                                        down.name(), down.here() ? "does not serve" : "is away"));
             } else if (down.here()) {
                 draft.block(
                         Blocker.of(

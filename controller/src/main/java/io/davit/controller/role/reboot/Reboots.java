@@ -112,7 +112,8 @@ public final class Reboots implements RolePlanner {
             }
         }
         var outline =
-                new ArrayList<>(RebootOutline.of(hosts.stream().map(HostReboot::host).toList()));
+                new ArrayList<>(
+                        RebootOutline.of(context, hosts.stream().map(HostReboot::host).toList()));
         outline.addAll(TurnGate.outline(context, draft.steps()));
         draft.outline(outline);
     }
@@ -123,15 +124,7 @@ public final class Reboots implements RolePlanner {
 
     /** By its first role; who would have to hand something over goes after those alike. */
     private static int turn(PlanContext context, BoundHost host) {
-        boolean holds =
-                context.spec()
-                        .endpoint()
-                        .virtualIp()
-                        .flatMap(ip ->
-                                host.observed()
-                                        .observation()
-                                        .filter(it -> it.facts().addresses().contains(ip)))
-                        .isPresent();
+        boolean holds = context.holdsVirtualIp(host);
         int leads = context.leadsEtcd(host) ? 2 : 0;
         return host.ownRoles().getFirst().ordinal() * 4 + leads + (holds ? 1 : 0);
     }

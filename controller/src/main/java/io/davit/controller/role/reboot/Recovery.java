@@ -44,8 +44,12 @@ final class Recovery {
         return runs(role) && (role == Role.ETCD || role == Role.LOAD_BALANCER || isNodeReady());
     }
 
-    /** What others need of it in this role. */
-    boolean runs(Role role) {
+    /** What others need of it in this role: of a worker that is its node. */
+    boolean serves(Role role) {
+        return role == Role.WORKER ? isWell(role) : runs(role);
+    }
+
+    private boolean runs(Role role) {
         return switch (role) {
             case ETCD -> runs(role, "etcd");
             case LOAD_BALANCER ->
@@ -53,7 +57,7 @@ final class Recovery {
                             && (context.spec().endpoint().virtualIp().isEmpty()
                                     || runs(role, "keepalived"));
             case CONTROL_PLANE -> runs(role, "k3s");
-            case WORKER -> true;
+            case WORKER -> host.k3s().filter(UnitState::running).isPresent();
         };
     }
 
@@ -74,39 +78,44 @@ final class Recovery {
         return context.spec().network().cni().equals("none");
     }
 
-    /** Drafts the waits for each role; the id of the last one. */
-    String await() {
-        host.ownRoles().forEach(this::await);
+    /**
+     * Drafts the waits for each role; the id of the last one.
+     *
+     * @param ended id of the boot before: a node is called Ready all through a quick one
+     */
+    String await(String ended) {
+        var booted = new ProbeCall("node-booted", Map.of("name", host.name(), "before", ended));
+        for (Role role : host.ownRoles()) {
+            switch (role) {
+                case ETCD -> await(role, Deadlines.HEALTHY, ProbeCall.of("health"));
+                case LOAD_BALANCER -> balancer();
+                case CONTROL_PLANE ->
+                        await(
+                                role,
+                                Deadlines.NODE_READY,
+                                ProbeCall.of("readyz"),
+                                booted,
+                                context.nodeIsUp(host));
+                case WORKER -> {
+                    await(role, Deadlines.HEALTHY, ProbeCall.of("kubelet"));
+                    askServers("await-booted", booted);
+                    askServers("await-node", context.nodeIsUp(host));
+                }
+            }
+        }
         return draft.lastOf(host.name()).getFirst();
     }
 
-    private void await(Role role) {
-        var node =
-                new ProbeCall(
-                        withoutCni() ? "node-registered" : "node-ready",
-                        Map.of("name", host.name()));
-        switch (role) {
-            case ETCD -> await(role, Deadlines.HEALTHY, ProbeCall.of("health"));
-            case LOAD_BALANCER -> balancer();
-            case CONTROL_PLANE -> await(role, Deadlines.NODE_READY, ProbeCall.of("readyz"), node);
-            case WORKER -> {
-                await(role, Deadlines.HEALTHY, ProbeCall.of("kubelet"));
-                work(role)
-                        .controller(
-                                "await-node",
-                                new AwaitProbe(
-                                        Observers.of(
-                                                context,
-                                                draft,
-                                                Role.CONTROL_PLANE,
-                                                "whether its node gets ready"),
-                                        Role.CONTROL_PLANE.text(),
-                                        node,
-                                        Deadlines.NODE_READY),
-                                BOOTED,
-                                List.of());
-            }
-        }
+    private void askServers(String what, ProbeCall probe) {
+        var servers =
+                Observers.of(context, draft, Role.CONTROL_PLANE, "whether its node gets ready");
+        work(Role.WORKER)
+                .controller(
+                        what,
+                        new AwaitProbe(
+                                servers, Role.CONTROL_PLANE.text(), probe, Deadlines.NODE_READY),
+                        BOOTED,
+                        List.of());
     }
 
     private HostWork work(Role role) {

@@ -30,7 +30,7 @@ final class WorkerConfig {
         if (spec.network().cni().equals("flannel")) {
             flannelInterface.ifPresent(name -> config.putIfAbsent("flannel-iface", name));
         }
-        String version = spec.k3sVersion().toString();
+        String version = spec.workerVersion().toString();
         config.keySet().removeIf(key -> !keys.has(version, K3sKeys.Kind.AGENT, key));
         return ConfigYaml.render(config);
     }

@@ -41,7 +41,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -108,7 +107,7 @@ public final class WorkerRole implements RolePlanner {
             Turns turns,
             boolean serversChange) {
         var work = new HostWork(context, draft, host, ROLE);
-        String version = context.spec().k3sVersion().toString();
+        String version = context.spec().workerVersion().toString();
         work.prepare();
         work.program("k3s", version);
         work.images("k3s-images", version);
@@ -138,7 +137,7 @@ public final class WorkerRole implements RolePlanner {
             if (turns.needSuccess()) {
                 pods.giveBack(draft.after(Milestone.ENDPOINT_SETTLED))
                         .ifPresent(turns::alwaysAfter);
-                soak(context, draft, host).ifPresent(turns::alwaysAfter);
+                soak(context, draft, host).forEach(turns::alwaysAfter);
             }
             return;
         }
@@ -182,11 +181,11 @@ public final class WorkerRole implements RolePlanner {
                 new Reason(Why.NOT_READY, "kubelet"),
                 List.of());
         awaited.ifPresent(probe -> await(context, draft, work, "await-version", probe));
-        String node = awaitNode(context, draft, work, host);
+        String node = await(context, draft, work, "await-node", context.nodeIsUp(host));
         var through = new ArrayList<>(List.of(node));
         if (turns.needSuccess()) {
             pods.giveBack(List.of(node)).ifPresent(through::add);
-            soak(context, draft, host).ifPresent(through::add);
+            through.addAll(soak(context, draft, host));
         }
         if (turns.needSuccess() && turns.all().isEmpty() && isCanary(context, host)) {
             UpgradePause.draft(context, draft, UpgradeStage.CANARY, through)
@@ -215,7 +214,7 @@ public final class WorkerRole implements RolePlanner {
                 && others.stream().allMatch(running::isOtherK3s);
     }
 
-    private static Optional<String> soak(PlanContext context, PlanBuilder draft, BoundHost host) {
+    private static List<String> soak(PlanContext context, PlanBuilder draft, BoundHost host) {
         return Soak.draft(context, draft, host, ROLE, ProbeCall.of("kubelet"));
     }
 
@@ -242,18 +241,6 @@ public final class WorkerRole implements RolePlanner {
                 Deadlines.HEALTHY,
                 new Reason(Why.NOT_READY, "reaches " + endpoint.url()),
                 after);
-    }
-
-    private static String awaitNode(
-            PlanContext context, PlanBuilder draft, HostWork work, BoundHost host) {
-        boolean none = context.spec().network().cni().equals("none");
-        return await(
-                context,
-                draft,
-                work,
-                "await-node",
-                new ProbeCall(
-                        none ? "node-registered" : "node-ready", Map.of("name", host.name())));
     }
 
     /** Asks the servers; the id of the step. */

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** In which order hosts boot anew, and what holds wherever that stops. */
@@ -213,5 +214,30 @@ final class RebootsTest {
                 .anyMatch(it -> it.contains("clients that come to e1, e2"));
         assertThat(asked(Specs.ha()).plan().warnings())
                 .noneMatch(it -> it.contains("clients that come"));
+    }
+
+    @Test
+    void aWorkerWhoseK3sHasNotComeBackIsToldBeforeTheNextFollows() {
+        var bench = built(Specs.ha());
+        bench.fleet.kill(bench.id("w1"), "worker", "k3s-agent");
+        ask(bench, List.of("w2"));
+
+        assertThat(bench.plan().warnings()).anyMatch(it -> it.startsWith("w1 does not serve"));
+    }
+
+    /** It is called Ready all through a quick boot. */
+    @Test
+    void aNodeCountsAsReadyOnlyOnceItTellsOfAnotherBoot() {
+        var bench = asked(Specs.ha());
+        var steps = bench.plan().steps();
+
+        for (String node : List.of("s1", "w1")) {
+            assertThat(
+                            steps.stream()
+                                    .filter(it -> it.host().equals(node))
+                                    .map(it -> it.work().toString())
+                                    .collect(Collectors.joining()))
+                    .containsSubsequence("node-booted", boot(bench, node), "node-ready");
+        }
     }
 }
