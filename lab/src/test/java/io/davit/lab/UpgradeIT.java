@@ -245,6 +245,7 @@ class UpgradeIT {
     /** What a client noticed: nothing; what apply said. */
     private String unnoticed(String what, Path spec) throws Exception {
         var pods = pods();
+        ExampleCluster.WORKERS.forEach(it -> cluster.lab.sh(it, "date +%s >/var/tmp/written").ok());
         cluster.plan(spec)
                 .out()
                 .lines()

@@ -75,7 +75,7 @@ final class RestorableSnapshot {
         }
         var k3s = wanted.spec().cluster().k3sVersion();
         if (K3sVersion.parse(snapshot.origin().k3sVersion())
-                .filter(it -> it.compareTo(k3s) > 0)
+                .filter(it -> !k3s.atLeast(it.major(), it.minor()))
                 .isPresent()) {
             throw refused(
                     "the snapshot is of k3s %s, and %s may not know what that has written"

@@ -242,6 +242,7 @@ public final class Executor {
         if (before.isEmpty()) {
             plan = OwedPause.inherit(plan, spec, operation.approval(), store);
         }
+        plan = SystemWorkloadReadings.keepWait(plan, before);
         return LostInTurn.stop(OwedPause.keep(plan, spec, operation, before), before);
     }
 

@@ -59,9 +59,12 @@ final class OwedPause {
         var kept =
                 owed(before)
                         .filter(it -> it.work().equals(wanted.get()))
-                        .map(it -> insert(it, plan, before))
+                        .map(it ->
+                                !waiting(it, before).isEmpty()
+                                        ? insert(it, plan, before)
+                                        : isNext(plan, before) ? beginWith(it, plan) : plan)
                         .orElse(plan);
-        return pauses(kept) == pauses(plan)
+        return kept.steps().size() == plan.steps().size()
                 ? plan
                 : kept.with(
                         List.of(),
@@ -71,8 +74,29 @@ final class OwedPause {
                                         + wanted.get().what()));
     }
 
+    /** It brings none of the versions that these steps did. */
+    private static boolean isNext(Plan plan, List<StepRecord> before) {
+        var brought =
+                before.stream()
+                        .map(StepRecord::step)
+                        .filter(OwedPause::upgrades)
+                        .map(Step::work)
+                        .collect(Collectors.toSet());
+        return plan.steps().stream().map(Step::work).noneMatch(brought::contains);
+    }
+
+    /** It stood at the end of the version before. */
+    private static Plan beginWith(Step owed, Plan plan) {
+        var pause = Step.of(owed.id() + "-before", owed.work(), owed.reason(), owed.deadline());
+        var steps = new ArrayList<>(List.of(pause));
+        plan.steps()
+                .forEach(it ->
+                        steps.add(it.dependsOn().isEmpty() ? it.after(List.of(pause.id())) : it));
+        return plan.withSteps(steps);
+    }
+
     private static boolean upgrades(Step step) {
-        return step.replaced("k3s").isPresent();
+        return step.versionChange() > 0;
     }
 
     private static boolean pauses(Plan plan) {

@@ -9,9 +9,12 @@ import io.davit.controller.health.ProbeDetails.Workloads;
 import io.davit.controller.health.Watched;
 import io.davit.controller.observe.ObservedCluster;
 import io.davit.controller.plan.ControllerWork.AwaitSystemWorkloads;
+import io.davit.controller.plan.Plan;
 import io.davit.controller.plan.ProbeCall;
+import io.davit.controller.plan.Step;
 import io.davit.controller.spec.ClusterSpec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -55,6 +58,31 @@ final class SystemWorkloadReadings {
                                                 .map(Workload::name)
                                                 .collect(Collectors.toSet())))
                         .orElse(observed);
+    }
+
+    /**
+     * The plan with the wait that its operation has not come to the end of: what lacks Pods by now
+     * may do so by the upgrade.
+     *
+     * @param before the steps of the operation's last plan
+     */
+    static Plan keepWait(Plan plan, List<StepRecord> before) {
+        var owed =
+                before.stream()
+                        .filter(it -> it.step().work() instanceof AwaitSystemWorkloads)
+                        .filter(it -> !it.state().well() && it.state() != StepState.BLOCKED)
+                        .map(StepRecord::step)
+                        .findFirst();
+        if (owed.isEmpty()) {
+            return plan;
+        }
+        Step wait = owed.get();
+        var steps = new ArrayList<>(plan.steps());
+        steps.replaceAll(it -> it.id().equals(wait.id()) ? it.doing(wait.work()) : it);
+        if (steps.stream().noneMatch(it -> it.id().equals(wait.id()))) {
+            steps.add(wait.after(steps.stream().map(Step::id).toList()));
+        }
+        return plan.withSteps(steps);
     }
 
     /** Ends well once nothing lacks Pods that did not before. */

@@ -67,7 +67,9 @@ final class K3sUpgradeRules {
             draft.block(leap(oldest.getKey(), oldest.getValue()));
         } else if (context.touched().stream().anyMatch(running::isOtherK3s)) {
             skew();
-            awayServers();
+            if (context.touched().stream().anyMatch(running::isOlderK3s)) {
+                awayServers();
+            }
             leavingServers(newest.getKey());
             // one that is away may have begun
             if (newest.getKey().compareTo(wanted) < 0
@@ -213,7 +215,7 @@ final class K3sUpgradeRules {
             return;
         }
         for (BoundHost host : context.touched()) {
-            if (running.isOtherK3s(host) && host.here()) {
+            if (host.isNode() && host.here() && running.k3s(host).isPresent()) {
                 whyNotWell(host).ifPresent(why -> draft.block(notWell(host, why, ofServers)));
             }
         }

@@ -77,7 +77,7 @@ public record Plan(
                 digest);
     }
 
-    /** The same with these steps, of which a pause is new: the digest stays. */
+    /** The same with these steps, of which some were owed: the digest stays. */
     public Plan withSteps(List<Step> others) {
         return new Plan(
                 cluster,

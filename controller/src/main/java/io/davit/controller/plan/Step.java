@@ -1,9 +1,12 @@
 package io.davit.controller.plan;
 
 import io.davit.common.HostId;
+import io.davit.controller.release.EtcdVersion;
+import io.davit.controller.release.K3sVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * One typed piece of work.
@@ -148,5 +151,25 @@ public record Step(
         return work instanceof AgentWork.EnsureArtifact it && it.artifact().equals(program)
                 ? reason.replacedVersion()
                 : Optional.empty();
+    }
+
+    /** Above 0 where it puts a newer k3s or etcd in place, below where an older one, else 0. */
+    public int versionChange() {
+        if (!(work instanceof AgentWork.EnsureArtifact it)) {
+            return 0;
+        }
+        return switch (it.artifact()) {
+            case "k3s" -> change(it, K3sVersion::parse);
+            case "etcd" -> change(it, EtcdVersion::parse);
+            default -> 0;
+        };
+    }
+
+    private <V extends Comparable<V>> int change(
+            AgentWork.EnsureArtifact to, Function<String, Optional<V>> grammar) {
+        return reason.replacedVersion()
+                .flatMap(grammar)
+                .flatMap(before -> grammar.apply(to.version()).map(now -> now.compareTo(before)))
+                .orElse(0);
     }
 }

@@ -111,7 +111,7 @@ final class Upgrade {
             String version = context.spec().k3sVersion(host.spec()).toString();
             var work = new HostWork(context, draft, host, host.k3sRole().text());
             work.program("k3s", version);
-            work.images("k3s-images", version);
+            work.images("k3s-images", context.spec().k3sVersion().toString());
         }
         if (host.has(Role.ETCD) && running.isOtherEtcd(host)) {
             new HostWork(context, draft, host, Role.ETCD.text())

@@ -111,11 +111,18 @@ final class UpgradeOutline {
         if (servers.isEmpty() && !running.isOlderK3s(first)) {
             return Optional.of("way back: apply the file as it was, and nothing is lost");
         }
-        return running.k3s(first)
-                .filter(it -> it.minor() == context.spec().k3sVersion().minor())
-                .map(
-                        "way back: write k3s.version: %s again and apply, and nothing is lost"
-                                ::formatted);
+        var before = running.k3s(first).orElseThrow();
+        if (before.minor() == context.spec().k3sVersion().minor()) {
+            return Optional.of(
+                    "way back: write k3s.version: %s again and apply, and nothing is lost"
+                            .formatted(before));
+        }
+        if (servers.isEmpty() && steps.stream().noneMatch(it -> it.work() instanceof StoreBlob)) {
+            return Optional.of(
+                    "way back: for workers write upgrade.holdWorkersAt: %s and apply, and nothing is lost; for servers only a snapshot from before (davit etcd snapshots)"
+                            .formatted(before));
+        }
+        return Optional.empty();
     }
 
     /** The hosts whose service starts with another version, in the plan's order. */

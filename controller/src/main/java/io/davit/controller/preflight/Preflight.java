@@ -5,11 +5,10 @@ import io.davit.controller.plan.AgentWork.EnsureArtifact;
 import io.davit.controller.plan.AgentWork.RunAction;
 import io.davit.controller.plan.Bindings;
 import io.davit.controller.plan.Blocker;
+import io.davit.controller.plan.ControllerWork.MarkEtcdRestored;
 import io.davit.controller.plan.Plan;
 import io.davit.controller.plan.Step;
 import io.davit.controller.plan.TurnGate;
-import io.davit.controller.release.EtcdVersion;
-import io.davit.controller.release.K3sVersion;
 import io.davit.controller.spec.Role;
 import io.davit.controller.spec.UpgradeCheck;
 import io.davit.controller.spec.ValidSpec;
@@ -54,24 +53,7 @@ public final class Preflight {
         var forced = drained(plan, Preflight::deletesHeldPods);
         boolean checks = plan.steps().stream().anyMatch(TurnGate::isCheck);
         var findings = new Findings();
-        if (plan.steps().stream()
-                .anyMatch(it -> downgradesEtcd(it, spec.cluster().etcdVersion()))) {
-            findings.concern(
-                    Blocker.of(
-                            "etcd goes back to an older version, and waits for no window: "
-                                    + spec.cluster().etcdVersion(),
-                            "if that is not meant, as with an old copy of the file, keep the"
-                                    + " etcd.version that runs"));
-        }
-        if (plan.steps().stream().anyMatch(it -> downgradesK3s(it, spec.cluster().k3sVersion()))) {
-            findings.concern(
-                    Blocker.of(
-                            "k3s goes back to an older patch with the charts that it brings, and"
-                                    + " waits for no window: "
-                                    + spec.cluster().k3sVersion(),
-                            "if that is not meant, as with an old copy of the file, keep the"
-                                    + " k3s.version that runs"));
-        }
+        lookAtOlderVersions(plan, findings);
         if (!brings && !checks && drained.isEmpty() && forced.isEmpty()) {
             return findings.on(plan);
         }
@@ -114,22 +96,22 @@ public final class Preflight {
                 || it.action().equals("node-evict") && "force".equals(it.args().get("on-blocked"));
     }
 
-    /**
-     * Of a server, within its minor version: from further it takes a restore, which says so itself.
-     */
-    private static boolean downgradesK3s(Step step, K3sVersion to) {
-        return bringsK3s(step)
-                && step.replaced(K3S)
-                        .flatMap(K3sVersion::parse)
-                        .filter(before -> before.minor() == to.minor() && before.compareTo(to) > 0)
-                        .isPresent();
-    }
-
-    private static boolean downgradesEtcd(Step step, EtcdVersion to) {
-        return step.replaced("etcd")
-                .flatMap(EtcdVersion::parse)
-                .filter(before -> before.compareTo(to) > 0)
-                .isPresent();
+    /** A restore says itself what goes back. */
+    private static void lookAtOlderVersions(Plan plan, Findings findings) {
+        if (plan.steps().stream().anyMatch(it -> it.work() instanceof MarkEtcdRestored)) {
+            return;
+        }
+        plan.steps().stream()
+                .filter(it -> it.versionChange() < 0)
+                .map(it -> (EnsureArtifact) it.work())
+                .map(it ->
+                        Blocker.of(
+                                "%s goes back to an older version, and waits for no window: %s"
+                                        .formatted(it.artifact(), it.version()),
+                                "if that is not meant, as with an old copy of the file, keep the %s.version that runs"
+                                        .formatted(it.artifact())))
+                .distinct()
+                .forEach(findings::concern);
     }
 
     private static boolean bringsK3s(Step step) {

@@ -534,7 +534,7 @@ public final class EngineWiring {
         @Override
         public List<VersionConcern> versions(AcceptedCluster cluster) {
             var spec = cluster.spec().cluster();
-            return concerns.of(spec.workerVersion(), spec.etcdVersion());
+            return concerns.of(spec.k3sVersion(), spec.workerVersion(), spec.etcdVersion());
         }
 
         @Override

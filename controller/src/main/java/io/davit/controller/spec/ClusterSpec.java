@@ -66,7 +66,7 @@ public record ClusterSpec(
 
     /** The same where nothing of the file's holds up a host's turn. */
     public ClusterSpec unhindered() {
-        return with(UpgradeSettings.usual(upgrade.holdWorkersAt()), hosts);
+        return with(upgrade.unhindered(), hosts);
     }
 
     private ClusterSpec with(UpgradeSettings turns, List<HostSpec> other) {

@@ -33,16 +33,23 @@ public record UpgradeSettings(
     public static final int MOST_TOGETHER = 50;
 
     /** As where nothing is said of it. */
-    public static final UpgradeSettings USUAL = usual(Optional.empty());
+    public static final UpgradeSettings USUAL =
+            unhindered(Optional.empty(), Optional.empty(), Optional.empty());
 
     public UpgradeSettings {
         checks = List.copyOf(checks);
     }
 
-    static UpgradeSettings usual(Optional<K3sVersion> holdWorkersAt) {
+    /** Who restarts when stays; nothing waits. */
+    UpgradeSettings unhindered() {
+        return unhindered(batch, canary, holdWorkersAt);
+    }
+
+    private static UpgradeSettings unhindered(
+            Optional<Integer> batch, Optional<String> canary, Optional<K3sVersion> holdWorkersAt) {
         return new UpgradeSettings(
-                Optional.empty(),
-                Optional.empty(),
+                batch,
+                canary,
                 Duration.ZERO,
                 Optional.empty(),
                 Optional.empty(),

@@ -77,6 +77,7 @@ public final class ClusterObserver {
                             running.map(steps).map(Progress::of).orElse(""),
                             clusters.paused(cluster.spec().cluster().name()),
                             versions.of(
+                                    cluster.spec().cluster().k3sVersion(),
                                     cluster.spec().cluster().workerVersion(),
                                     cluster.spec().cluster().etcdVersion()),
                             snapshots.apply(cluster.spec().cluster().name()),

@@ -7,8 +7,10 @@ import io.davit.controller.release.KnownReleases;
 import io.davit.controller.release.VersionConcern;
 import io.davit.controller.release.VersionConcern.Kind;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Tells in time that a version which runs has no fixes any more, or lacks some. It asks nobody:
@@ -34,15 +36,26 @@ public final class VersionConcerns {
         k3s.overview();
     }
 
-    /** What speaks against these two; K3s first. */
-    public List<VersionConcern> of(K3sVersion k3sRuns, EtcdVersion etcdRuns) {
+    /**
+     * What speaks against these, one concern a program at most; K3s first.
+     *
+     * @param workersRun the same as the servers, unless they are held
+     */
+    public List<VersionConcern> of(
+            K3sVersion k3sRuns, K3sVersion workersRun, EtcdVersion etcdRuns) {
         var concerns = new ArrayList<VersionConcern>();
-        k3s(k3sRuns, k3s.remembered()).ifPresent(concerns::add);
+        var known = k3s.remembered();
+        Stream.concat(
+                        k3s(k3sRuns, known, "k3s.version").stream(),
+                        k3s(workersRun, known, "upgrade.holdWorkersAt").stream())
+                .min(Comparator.comparing(VersionConcern::kind))
+                .ifPresent(concerns::add);
         etcd(etcdRuns).ifPresent(concerns::add);
         return concerns;
     }
 
-    private static Optional<VersionConcern> k3s(K3sVersion runs, KnownReleases known) {
+    private static Optional<VersionConcern> k3s(
+            K3sVersion runs, KnownReleases known, String field) {
         var newest = known.withChannels().newestPerMinor();
         if (newest.isEmpty()) {
             return Optional.empty();
@@ -59,8 +72,8 @@ public final class VersionConcerns {
                                     .formatted(minor, latest),
                             next == null
                                     ? "upgrade it, one minor version after another: davit versions"
-                                    : "write k3s.version: %s into the cluster's file, and apply"
-                                            .formatted(next)));
+                                    : "write %s: %s into the cluster's file, and apply"
+                                            .formatted(field, next)));
         }
         return Optional.ofNullable(newest.get(minor))
                 .filter(patch -> patch.compareTo(runs) > 0)
@@ -69,8 +82,8 @@ public final class VersionConcerns {
                                 "k3s",
                                 Kind.NEWER_PATCH,
                                 "K3s %s runs, and %s is out".formatted(runs, patch),
-                                "write k3s.version: %s into the cluster's file, and apply; no Pod restarts"
-                                        .formatted(patch)));
+                                "write %s: %s into the cluster's file, and apply; no Pod restarts"
+                                        .formatted(field, patch)));
     }
 
     private Optional<VersionConcern> etcd(EtcdVersion runs) {

@@ -17,6 +17,7 @@ import io.davit.controller.plan.Approval;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -169,19 +170,24 @@ class UpgradeSafeguardsTest {
         assertThat(versions()).containsOnly(NEXT);
     }
 
-    @Test
-    void whatAVersionBreaksOfKubeSystemStopsTheNext() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "pauseAfter: servers"})
+    void whatAVersionBreaksOfKubeSystemStopsTheNext(String settings) throws Exception {
         bench.fleet().api().lackingWith.put(OLD, List.of("traefik"));
         bench.fleet().api().lackingWith.put(NEXT, List.of("traefik", "coredns"));
 
-        assertThat(apply(file(LAST, ""))).isEqualTo(OperationState.FAILED);
+        var state = apply(file(LAST, settings));
+
+        assertThat(state == OperationState.PAUSED ? resumed() : state)
+                .isEqualTo(OperationState.FAILED);
 
         assertThat(versions()).containsOnly(NEXT);
         assertThat(ended().causes())
                 .asString()
                 .contains("coredns", "ImagePullBackOff")
                 .doesNotContain("traefik");
-        assertThat(resumed()).isEqualTo(OperationState.DONE);
+        resumed();
+        assertThat(versions()).contains(LAST);
     }
 
     @Test
@@ -191,6 +197,9 @@ class UpgradeSafeguardsTest {
         bench.operations.cancel(operation);
         bench.fleet().api().unwell.add("db");
         int starts = bench.fleet().totalStarts();
+        assertThat(ask(file(NEXT, HOLD), ""))
+                .as("it may be an old copy of the file")
+                .isInstanceOf(AsksFirst.class);
 
         assertThat(apply(file(NEXT, CLOSED + ", " + HOLD))).isEqualTo(OperationState.DONE);
 
@@ -198,6 +207,7 @@ class UpgradeSafeguardsTest {
         assertThat(bench.fleet().totalStarts()).isEqualTo(starts + 1);
         assertThat(wayBack()).doesNotContain("restore");
         assertThat(ask(file(NEXT, CLOSED + ", " + HOLD), "")).isInstanceOf(NothingToDo.class);
+        assertThat(bench.planned(file(NEXT, "")).plan().outline().getLast()).contains(HOLD);
         assertThat(apply(file(NEXT, ""))).isEqualTo(OperationState.DONE);
         assertThat(versions()).containsOnly(NEXT);
     }
@@ -264,5 +274,48 @@ class UpgradeSafeguardsTest {
                 .isInstanceOf(ClusterLifecycle.Refused.class)
                 .asString()
                 .contains("w2", "0.0.9", "no such action", "davit agents upgrade");
+    }
+
+    @Test
+    void thePauseAtTheEndOfAHopHoldsTheNextApply() throws Exception {
+        String yaml = file(LAST, "soak: 1m, pauseAfter: servers, " + HOLD);
+        bench.fleet().fault("s1/control-plane/soak", FAILS);
+        assertThat(apply(yaml)).isEqualTo(OperationState.FAILED);
+
+        assertThat(apply(yaml)).isEqualTo(OperationState.PAUSED);
+
+        assertThat(versions()).containsExactly(NEXT, OLD, OLD);
+        assertThat(resumed()).isEqualTo(OperationState.DONE);
+    }
+
+    @Test
+    void heldWorkersHaveToBeWellTooAndGetTheImagesOfTheServers() throws Exception {
+        assertThat(bench.planned(file(NEXT, HOLD)).plan().steps())
+                .filteredOn(it -> it.host().equals("w1"))
+                .singleElement()
+                .satisfies(it -> assertThat(it.work().toString()).contains("k3s-images", NEXT));
+
+        bench.fleet().kill(bench.bench.id("w1"), "worker", "k3s-agent");
+
+        assertThat(ask(file(NEXT, HOLD), "")).asString().contains("only in a cluster that is well");
+    }
+
+    @Test
+    void aSnapshotOfANewerPatchIsRestoredWithoutIt() throws Exception {
+        apply(file(PATCH, ""));
+        apply(file(OLD, ""));
+
+        assertThat(
+                        bench.lifecycle.run(
+                                ClusterBench.ANN,
+                                new Request.Restore(
+                                        "small",
+                                        operation,
+                                        Set.of(),
+                                        Map.of(),
+                                        Set.of(),
+                                        Optional.empty(),
+                                        "")))
+                .isInstanceOf(AsksFirst.class);
     }
 }

@@ -38,7 +38,7 @@ class UpgradeRulesTest {
 
     /** Causes that a person may say yes to. */
     private static final String ASKED_ABOUT =
-            "goes back to an older patch|.*(clients asked|Traefik|may never leave).*";
+            ".*(k3s goes back|clients asked|Traefik|may never leave).*";
 
     /**
      * A cluster that was well, what is wrong with it or with the next file, and what is said.
@@ -136,9 +136,9 @@ class UpgradeRulesTest {
                 k3s(OLD, "v1.35.0+k3s1", "there is v1.34", "first write k3s.version: v1.34.x"),
                 k3s(OLD, "v1.37.1+k3s1", "there are v1.34, v1.35, v1.36", "k3s.version: v1.34.x"),
                 k3s(NEW, OLD, "cannot go back to " + OLD, "write k3s.version: " + NEW),
-                k3s(NEW, "v1.34.0+k3s1", "goes back to an older patch", "keep the k3s.version"),
-                k3s("v1.34.1+k3s2", NEW, "goes back to an older patch", "keep the k3s.version"),
-                k3s(NEW, "v1.34.1-rc1+k3s1", "goes back to an older patch", "keep the k3s.version"),
+                k3s(NEW, "v1.34.0+k3s1", "k3s goes back to an older", "keep the k3s.version"),
+                k3s("v1.34.1+k3s2", NEW, "k3s goes back to an older", "keep the k3s.version"),
+                k3s(NEW, "v1.34.1-rc1+k3s1", "k3s goes back to an older", "keep the k3s.version"),
                 etcd("3.5.33", "3.7.1", "one minor version at a time", "etcd.version: 3.6.14"),
                 etcd("3.5.16", "3.6.14", "3.5.32 is the oldest that does", "etcd.version: 3.5.33"),
                 etcd("3.5.31", "3.7.1", "3.5.32 is the oldest that does", "etcd.version: 3.5.33"),

@@ -610,4 +610,17 @@ class UpgradeTest {
                 .contains("w1/worker/soaked", "s3/control-plane/soaked");
         assertThat(step(plan, "w1/worker/soaked").work().toString()).contains("node-ready");
     }
+
+    @Test
+    void aPatchGoesBackPastAServerThatItHasTakenAwayAndInBatchesAsTheFileSays() {
+        var bench = built("v1.34.2+k3s1", "3.6.14");
+        bench.fleet.powerOff(bench.id("s2"));
+        write(bench, file(NEW, "3.6.14") + CAREFUL);
+
+        var plan = bench.plan();
+
+        assertThat(plan.blockers()).isEmpty();
+        assertThat(plan.outline()).anyMatch(it -> it.endsWith("w3 alone; if it is well, w1, w2"));
+        assertThat(before(plan, "w2/worker/await-endpoint")).doesNotContain("w1/worker/await-node");
+    }
 }

@@ -42,8 +42,14 @@ class VersionConcernsTest {
     }
 
     private List<VersionConcern> of(String k3s, String etcd) {
+        return of(k3s, k3s, etcd);
+    }
+
+    private List<VersionConcern> of(String k3s, String workers, String etcd) {
         return concerns.of(
-                K3sVersion.parse(k3s).orElseThrow(), EtcdVersion.parse(etcd).orElseThrow());
+                K3sVersion.parse(k3s).orElseThrow(),
+                K3sVersion.parse(workers).orElseThrow(),
+                EtcdVersion.parse(etcd).orElseThrow());
     }
 
     @Test
@@ -68,6 +74,13 @@ class VersionConcernsTest {
                 .singleElement()
                 .satisfies(it -> assertThat(it.kind()).isEqualTo(Kind.UNSUPPORTED))
                 .satisfies(it -> assertThat(it.remedy()).contains("k3s.version: v1.34.9+k3s1"));
+        assertThat(of("v1.34.1+k3s1", "v1.33.9+k3s1", WELL))
+                .singleElement()
+                .satisfies(
+                        it -> assertThat(it.remedy()).contains("upgrade.holdWorkersAt: v1.34.9"));
+        assertThat(of("v1.35.0+k3s1", "v1.34.9+k3s1", WELL))
+                .singleElement()
+                .satisfies(it -> assertThat(it.remedy()).contains("k3s.version: v1.35.4"));
         assertThat(server.requests()).hasSize(asked);
     }
 

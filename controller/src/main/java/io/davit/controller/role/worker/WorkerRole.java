@@ -110,7 +110,9 @@ public final class WorkerRole implements RolePlanner {
         String version = context.spec().workerVersion().toString();
         work.prepare();
         work.program("k3s", version);
-        work.images("k3s-images", version);
+        // the servers' version names those of the Pods; a held worker has imported its own once it
+        // has joined
+        work.images("k3s-images", joined ? context.spec().k3sVersion().toString() : version);
         work.agentToken(TOKEN, K3sToken.agent(context));
         RegistriesConfig.draft(work, ROLE, context.spec().registries());
         NodeLabelsConfig.draft(work, ROLE, host.spec().labelsAndTaints());
