@@ -200,6 +200,7 @@ class UpgradeIT {
                 .contains("k3s " + oldK3s + " → " + newK3s)
                 .contains("one after another: s1, s2, s3")
                 .contains("w1 alone; if it is well, w2")
+                .contains("the Pods of kube-system")
                 .contains("write k3s.version: " + oldK3s + " again")
                 .as("every server tells what is asked of it")
                 .doesNotContain("not looked for")
