@@ -83,14 +83,26 @@ public final class SimulatedThreads {
         public <T> Optional<T> call(Callable<T> work) {
             var result = new ArrayList<T>();
             var failure = new ArrayList<Throwable>();
-            start(() -> {
-                try {
-                    result.add(work.call());
-                } catch (Throwable e) { // also what a test asserts
-                    failure.add(e);
-                }
-            });
-            await(() -> dead || !result.isEmpty() || !failure.isEmpty());
+            var thread =
+                    builder(this)
+                            .start(() -> {
+                                try {
+                                    result.add(work.call());
+                                } catch (Throwable e) { // also what a test asserts
+                                    failure.add(e);
+                                }
+                            });
+            try {
+                await(() -> dead || !result.isEmpty() || !failure.isEmpty());
+            } catch (IllegalStateException e) {
+                throw new IllegalStateException(
+                        "%s; the call is %s at %s"
+                                .formatted(
+                                        e.getMessage(),
+                                        thread.getState(),
+                                        List.of(thread.getStackTrace())),
+                        e);
+            }
             if (!failure.isEmpty()) {
                 throw new IllegalStateException(failure.getFirst());
             }
