@@ -1,5 +1,7 @@
 package io.davit.controller.simulate;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import java.lang.reflect.Constructor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.slf4j.LoggerFactory;
 
 /**
  * The threads of simulated machines. One runs at a time, until it waits; which one goes on then
@@ -20,6 +23,10 @@ import java.util.function.BooleanSupplier;
  * <p>They are virtual threads, whose scheduler this is. The JDK has a place for one and no API yet,
  * so the JVM has to be started with {@code --add-opens=java.base/java.lang=ALL-UNNAMED}. A thread
  * that such a thread starts has the same scheduler: the product's own code runs as it is.
+ *
+ * <p>They log only where {@code -Ddavit.log} asks for it. Standard error has a lock that a thread
+ * of the test runner takes too. One that waits for it looks like one that waits for ever, and is
+ * left behind with the lock of the log, which all later ones then wait for.
  */
 public final class SimulatedThreads {
 
@@ -133,6 +140,19 @@ public final class SimulatedThreads {
      *     busy for ever
      */
     public void await(BooleanSupplier what) {
+        var log = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+        var level = log.getLevel();
+        if (System.getProperty("davit.log") == null) {
+            log.setLevel(Level.OFF);
+        }
+        try {
+            takeTurnsUntil(what);
+        } finally {
+            log.setLevel(level);
+        }
+    }
+
+    private void takeTurnsUntil(BooleanSupplier what) {
         for (int turns = 0; !what.getAsBoolean(); turns++) {
             if (turns == MOST_TURNS) {
                 throw new IllegalStateException("everybody is busy, and nothing comes of it");
