@@ -75,6 +75,20 @@ final class Bystander implements AutoCloseable {
         return noticed;
     }
 
+    /**
+     * The same, but for the one write that may wait in vain: etcd drops what is proposed in the
+     * milliseconds in which its leader hands over (docs/upgrade.md).
+     */
+    void noticedAtMostANewLeader(String meanwhile) throws IOException, InterruptedException {
+        JsonNode noticed = noticed(meanwhile);
+        assertThat(noticed.path("failures")).as(noticed.toString()).isEmpty();
+        assertThat(noticed.path("failed_writes"))
+                .as(noticed.toString())
+                .hasSizeLessThanOrEqualTo(1)
+                .allMatch(it -> it.asString().contains("TimeoutError"));
+        assertThat(noticed.path("lost")).as(noticed.toString()).isEmpty();
+    }
+
     /** Ends it, and prints what it noticed: numbers, and how many of each list. */
     JsonNode noticed(String meanwhile) throws IOException, InterruptedException {
         double seconds = (System.nanoTime() - start) / 1e9;

@@ -106,7 +106,7 @@ class EtcdLinesIT {
             cluster.apply(spec(cluster, etcd, third), "--yes").ok();
             assertThat(writer.noticedNothing(what + etcd).path("acknowledged").asInt())
                     .isGreaterThan(100);
-            client.noticedNothing(what + etcd);
+            client.noticedAtMostANewLeader(what + etcd);
         }
         assertRuns(cluster, etcd, third);
     }
