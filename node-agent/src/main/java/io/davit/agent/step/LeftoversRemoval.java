@@ -34,15 +34,11 @@ final class LeftoversRemoval {
 
     private static final int ROUNDS = 50;
     private static final Duration POLL = Duration.ofMillis(200);
-    private static final String CGROUPS = "/sys/fs/cgroup/";
 
     /** "7: veth1@if2: &lt;BROADCAST,UP&gt; mtu 1450 … master cni0 state UP …" */
     private static final Pattern INTERFACE =
             Pattern.compile(
                     "^\\d+: (?<name>[A-Za-z0-9._-]{1,15})[@:](?:.* master (?<master>\\S+) )?");
-
-    private static final Pattern PID = Pattern.compile("[1-9][0-9]{0,9}");
-    private static final Pattern RULE = Pattern.compile("([*:#-]|COMMIT$|\\[\\d+:\\d+] -).*");
 
     private static final Pattern TABLE =
             Pattern.compile("table \\w+ (kube-proxy|flannel-ipv[46]|calico)");
@@ -98,43 +94,26 @@ final class LeftoversRemoval {
     }
 
     private void endProcesses() throws StepEnded, IOException, InterruptedException {
+        var processes = new CgroupProcesses(work.host());
+        String cause = "they survive SIGKILL";
         for (int round = 0; round < ROUNDS; round++) {
-            var pids = new TreeSet<String>();
-            for (String cgroup : leftovers.cgroups()) {
-                addPids(CGROUPS + cgroup, pids);
-            }
+            var pids = processes.in(leftovers.cgroups());
             if (pids.isEmpty()) {
                 return;
             }
             var argv = new ArrayList<>(List.of("kill", "-KILL", "--"));
             argv.addAll(pids);
-            work.outside("kill", argv); // one that has ended meanwhile makes it fail
+            Finished killed = work.outside("kill", argv); // also fails if a process has just exited
+            cause = killed.ok() ? "they survive SIGKILL" : killed.cause();
             work.pause(POLL);
         }
         throw StepEnded.retry(
                 Duration.ofSeconds(10),
-                "cannot remove role %s: processes in %s do not end"
-                        .formatted(work.step().getRole(), String.join(", ", leftovers.cgroups())));
-    }
-
-    private void addPids(String cgroup, TreeSet<String> pids) throws IOException {
-        if (work.host().status(cgroup + "/cgroup.procs").isEmpty()) {
-            return;
-        }
-        new String(
-                        work.host().read(cgroup + "/cgroup.procs", 1024 * 1024),
-                        StandardCharsets.US_ASCII)
-                .lines()
-                .filter(line -> PID.matcher(line).matches())
-                .forEach(pids::add);
-        for (String name : work.host().list(cgroup)) {
-            if (work.host()
-                    .status(cgroup + "/" + name)
-                    .filter(status -> status.isDirectory())
-                    .isPresent()) {
-                addPids(cgroup + "/" + name, pids);
-            }
-        }
+                "cannot remove role %s: processes in %s do not end: %s"
+                        .formatted(
+                                work.step().getRole(),
+                                String.join(", ", leftovers.cgroups()),
+                                cause));
     }
 
     private void unmount() throws StepEnded, IOException, InterruptedException {
@@ -215,42 +194,12 @@ final class LeftoversRemoval {
     }
 
     private void removeRules(String family) throws StepEnded, IOException, InterruptedException {
-        String save = "";
         for (String directory : leftovers.programDirectories()) {
-            if (save.isEmpty()
-                    && work.host().status(directory + "/" + family + "-save").isPresent()) {
-                save = directory + "/" + family + "-save";
+            if (work.host().status(directory + "/" + family + "-save").isPresent()) {
+                new PacketFilterRemoval(leftovers.chains(), work).run(directory, family);
+                return;
             }
         }
-        if (save.isEmpty()) {
-            return;
-        }
-        List<String> before = rules(family, save);
-        List<String> after = before.stream().filter(line -> !marked(line)).toList();
-        if (after.equals(before)) {
-            return;
-        }
-        needWhole(family, before);
-        Path file = work.stateDirectory().resolve(family + ".rules");
-        try {
-            Files.writeString(file, String.join("\n", after) + "\n");
-            work.mustDo(
-                    "remove the rules of its pods from " + family,
-                    family + "-restore",
-                    List.of(save.replaceFirst("-save$", "-restore"), file.toString()));
-        } finally {
-            Files.deleteIfExists(file);
-        }
-        needNone(family + " rule ", rules(family, save).stream().filter(this::marked).toList());
-    }
-
-    private List<String> rules(String family, String save)
-            throws StepEnded, IOException, InterruptedException {
-        return work.mustDo("read the rules of " + family, family, List.of(save))
-                .stdout()
-                .lines()
-                .filter(line -> RULE.matcher(line).matches())
-                .toList();
     }
 
     /** kube-proxy and plugins may have tables of nftables, which iptables does not show. */
@@ -277,24 +226,5 @@ final class LeftoversRemoval {
                 .lines()
                 .filter(line -> TABLE.matcher(line).matches())
                 .toList();
-    }
-
-    private boolean marked(String line) {
-        String lower = line.toLowerCase(Locale.ROOT);
-        return !line.startsWith("#")
-                && !line.startsWith("*")
-                && leftovers.chains().stream().anyMatch(lower::contains);
-    }
-
-    /** What is restored replaces everything: a part of it must never be. */
-    private void needWhole(String family, List<String> rules) throws StepEnded {
-        long tables = rules.stream().filter(line -> line.startsWith("*")).count();
-        long commits = rules.stream().filter(line -> line.equals("COMMIT")).count();
-        if (tables == 0 || tables != commits) {
-            throw StepEnded.blocked(
-                    "cannot remove role %s: the rules of %s are too many to be read at once"
-                            .formatted(work.step().getRole(), family),
-                    "reboot the host (they are not kept), then go on");
-        }
     }
 }

@@ -41,6 +41,7 @@ final class LeftoversTest {
         harness = new EngineHarness(directory);
         outside = harness.host.transientUnits();
         assertThat(harness.one(prepare("worker")).hasChanged()).isTrue();
+        harness.host.write("/sys/fs/cgroup/cgroup.controllers", "cpu memory pids\n");
         harness.host.write("/sys/fs/cgroup/system.slice/k3s-agent.service/cgroup.procs", "811\n");
         harness.host.write("/sys/fs/cgroup/system.slice/ssh.service/cgroup.procs", "42\n");
         harness.host.write("/sys/fs/cgroup/kubepods.slice/cgroup.procs", "");
@@ -97,6 +98,31 @@ final class LeftoversTest {
                         -A INPUT -p tcp --dport 22 -j ACCEPT
                         COMMIT
                         """);
+    }
+
+    @Test
+    void containersAndShimsAreKilledOnCgroupV1() throws Exception {
+        harness.host.files().delete("/sys/fs/cgroup/cgroup.controllers");
+        harness.host.write(
+                "/sys/fs/cgroup/systemd/system.slice/k3s-agent.service/cgroup.procs", "711\n");
+        harness.host.write("/sys/fs/cgroup/memory/kubepods/cgroup.procs", "");
+        harness.host.write("/sys/fs/cgroup/memory/kubepods/pod1/cgroup.procs", "700\n");
+
+        assertThat(harness.one(remove(DataDisposal.DATA_DISPOSAL_KEEP)).hasChanged()).isTrue();
+
+        assertThat(ran("kill")).containsExactly(List.of("kill", "-KILL", "--", "700", "711"));
+    }
+
+    @Test
+    void theRulesOfThousandsOfServicesAreRemoved() throws Exception {
+        String service = "-A KUBE-SERVICES -d 198.19.128.1/32 -p tcp -j KUBE-SVC-NPX46M4PTMTKRN6Y\n";
+        String last = "-A OUTPUT -m comment --comment \"Büro\" -j ACCEPT\nCOMMIT\n";
+        outside.rules(RULES.replace("COMMIT\n", service.repeat(150_000) + last));
+
+        var outcome = harness.one(remove(DataDisposal.DATA_DISPOSAL_KEEP));
+
+        assertThat(outcome.hasChanged()).as(outcome.toString()).isTrue();
+        assertThat(outside.rules()).contains("--dport 22").endsWith(last).doesNotContain("KUBE");
     }
 
     @Test
@@ -198,7 +224,7 @@ final class LeftoversTest {
 
         var outcome = harness.one(remove(DataDisposal.DATA_DISPOSAL_DESTROY));
 
-        assertThat(outcome.getBlocked().getWhy()).contains("too many to be read at once");
+        assertThat(outcome.getBlocked().getWhy()).contains("wrote an incomplete rule set");
         assertThat(ran("/usr/sbin/iptables-restore")).isEmpty();
     }
 

@@ -137,7 +137,10 @@ public final class FakeTransientUnits implements TransientUnits {
                 judged.addAll(properties);
                 yield refusal.isEmpty() ? ok("") : new Finished(1, refusal, "");
             }
-            case "/usr/sbin/iptables-save" -> ok(rules);
+            case "/usr/sbin/iptables-save" -> {
+                Files.writeString(Path.of(last), rules);
+                yield ok("");
+            }
             case "/usr/sbin/iptables-restore" -> {
                 rules = Files.readString(Path.of(last));
                 yield ok("");
