@@ -1,11 +1,9 @@
 package io.davit.agent.step;
 
-import io.davit.agent.json.Json;
 import io.davit.agent.profile.Action.BootstrapTask.Task;
 import io.davit.agent.profile.Profile;
 import io.davit.agent.system.Datastore;
 import io.davit.agent.system.Datastore.Entry;
-import io.davit.agent.system.KubeApi.Request;
 import io.davit.common.Digests;
 import io.davit.common.Secret;
 import java.io.IOException;
@@ -143,14 +141,10 @@ final class BootstrapData {
      * {@code k3s secrets-encrypt} changes a server's key first and the copy last, which it cannot
      * while there are two: the only key to all Secrets would be on that server's disk.
      */
-    private void needNoReencryption() throws StepEnded, IOException, InterruptedException {
-        var answer = work.system().kubeApi().send(Request.get(SERVERS), work.left(ANSWER));
-        if (!answer.ok()) {
-            throw new IOException(
-                    "the API answered %d to GET %s".formatted(answer.status(), SERVERS));
-        }
-        for (var node : Json.read(answer.body()).path("items")) {
-            var metadata = node.path("metadata");
+    private void needNoReencryption() throws StepEnded, InterruptedException {
+        var servers =
+                new ApiCalls(work).list(SERVERS, "list the servers", it -> it.path("metadata"));
+        for (var metadata : servers) {
             String said = metadata.path("annotations").path(ENCRYPTION).asString("");
             String stage = said.replaceFirst("-[^-]*$", "");
             if (!SETTLED.contains(stage)) {

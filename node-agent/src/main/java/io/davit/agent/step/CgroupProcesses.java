@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
@@ -47,7 +47,7 @@ final class CgroupProcesses {
      *
      * @param cgroups paths relative to the root of a hierarchy
      */
-    SortedSet<String> in(List<String> cgroups) throws IOException {
+    NavigableSet<String> in(List<String> cgroups) throws IOException {
         var pids = new TreeSet<String>();
         for (String hierarchy : hierarchies()) {
             for (String cgroup : cgroups) {
@@ -65,7 +65,7 @@ final class CgroupProcesses {
         return exists(ROOT + "/cgroup.controllers") ? List.of(ROOT) : directories(ROOT);
     }
 
-    private void collect(String cgroup, SortedSet<String> pids) throws IOException {
+    private void collect(String cgroup, NavigableSet<String> pids) throws IOException {
         String procs = cgroup + "/cgroup.procs";
         List<String> children;
         try {
@@ -91,7 +91,7 @@ final class CgroupProcesses {
         return exists(type) && text(type, STAT_BYTES).strip().equals("threaded");
     }
 
-    private void addDescendants(SortedSet<String> pids) throws IOException {
+    private void addDescendants(NavigableSet<String> pids) throws IOException {
         Map<String, List<String>> children = new HashMap<>();
         for (String pid : host.list("/proc").stream().filter(PID.asMatchPredicate()).toList()) {
             try {

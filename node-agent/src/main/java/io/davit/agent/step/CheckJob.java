@@ -27,11 +27,13 @@ final class CheckJob {
     private static final Duration KEPT = Duration.ofDays(1);
 
     private final StepContext work;
+    private final ApiCalls api;
     private final String namespace;
     private final String cronJob;
 
     CheckJob(StepContext work, Map<String, String> arguments) {
         this.work = work;
+        this.api = new ApiCalls(work);
         this.namespace = arguments.getOrDefault("namespace", "");
         this.cronJob = arguments.getOrDefault("name", "");
     }
@@ -59,14 +61,14 @@ final class CheckJob {
     }
 
     private JsonNode template() throws StepEnded, InterruptedException {
-        Answer answer = send(Request.get(path("cronjobs/" + cronJob)));
+        Answer answer = api.send(Request.get(path("cronjobs/" + cronJob)));
         if (answer.status() == 404) {
             throw StepEnded.blocked(
                     "cannot run the check: there is no CronJob %s/%s".formatted(namespace, cronJob),
                     "create it, or take it out of upgrade.checks; then apply again");
         }
-        NodeActions.need(answer, "read CronJob " + cronJob);
-        return NodeActions.json(answer).at("/spec/jobTemplate");
+        ApiCalls.need(answer, "read CronJob " + cronJob);
+        return ApiCalls.json(answer).at("/spec/jobTemplate");
     }
 
     /** The name that it got. */
@@ -81,18 +83,18 @@ final class CheckJob {
         template.path("spec").forEachEntry(spec::set);
         // with a shorter one it might be gone before anybody has seen how it ended
         spec.put("ttlSecondsAfterFinished", KEPT.toSeconds());
-        Answer answer = send(new Request("POST", path("jobs"), KubeApi.JSON, Json.write(job)));
-        NodeActions.need(answer, "make a Job of CronJob " + cronJob);
-        return NodeActions.json(answer).at("/metadata/name").asString("");
+        Answer answer = api.send(new Request("POST", path("jobs"), KubeApi.JSON, Json.write(job)));
+        ApiCalls.need(answer, "make a Job of CronJob " + cronJob);
+        return ApiCalls.json(answer).at("/metadata/name").asString("");
     }
 
     /**
      * @throws StepEnded where it has failed
      */
     private boolean hasSucceeded(String job) throws StepEnded, InterruptedException {
-        Answer answer = send(Request.get(path("jobs/" + job)));
-        NodeActions.need(answer, "read Job " + job);
-        for (JsonNode condition : NodeActions.json(answer).at("/status/conditions")) {
+        Answer answer = api.send(Request.get(path("jobs/" + job)));
+        ApiCalls.need(answer, "read Job " + job);
+        for (JsonNode condition : ApiCalls.json(answer).at("/status/conditions")) {
             boolean holds = condition.path("status").asString("").equals("True");
             String type = condition.path("type").asString("");
             if (holds && type.equals("Complete")) {
@@ -116,14 +118,10 @@ final class CheckJob {
     }
 
     private void delete(String job) throws StepEnded, InterruptedException {
-        send(Request.delete(path("jobs/" + job) + "?propagationPolicy=Background"));
+        api.send(Request.delete(path("jobs/" + job) + "?propagationPolicy=Background"));
     }
 
     private String path(String below) {
         return "/apis/batch/v1/namespaces/%s/%s".formatted(namespace, below);
-    }
-
-    private Answer send(Request request) throws StepEnded, InterruptedException {
-        return NodeActions.send(work.system().kubeApi(), request);
     }
 }

@@ -4,15 +4,10 @@ import io.davit.agent.observe.PodNetworks;
 import io.davit.agent.profile.Leftovers;
 import io.davit.agent.system.Finished;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -6,7 +6,6 @@ import io.davit.agent.system.KubeApi;
 import io.davit.agent.system.KubeApi.Answer;
 import io.davit.agent.system.KubeApi.Request;
 import io.davit.agent.system.KubeNode;
-import io.davit.agent.system.Printable;
 import io.davit.common.LabelsAndTaints;
 import io.davit.common.LabelsAndTaints.Taint;
 import io.davit.common.Names;
@@ -15,7 +14,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -37,18 +35,17 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class NodeActions {
 
-    private static final Duration ANSWER = Duration.ofSeconds(20);
     private static final int CONFLICTS = 5;
     private static final Duration POLL = Duration.ofMillis(250);
 
     private final StepContext work;
-    private final KubeApi api;
+    private final ApiCalls api;
     private final String name;
     private final String uid;
 
     NodeActions(StepContext work, Map<String, String> arguments) {
         this.work = work;
-        this.api = work.system().kubeApi();
+        this.api = new ApiCalls(work);
         this.name = arguments.getOrDefault("name", "");
         this.uid = arguments.getOrDefault("uid", "");
     }
@@ -70,7 +67,9 @@ final class NodeActions {
 
     private Optional<String> drain(DrainRules rules)
             throws StepEnded, IOException, InterruptedException {
-        return node().isEmpty() ? Optional.empty() : new NodeDrain(work, this, name, rules).run();
+        return node().isEmpty()
+                ? Optional.empty()
+                : new NodeDrain(work, api, this, name, rules).run();
     }
 
     private Optional<String> cordon(String by) throws StepEnded, IOException, InterruptedException {
@@ -196,11 +195,12 @@ final class NodeActions {
         String version = node.path("metadata").path("resourceVersion").asString("");
         patch.putObject("metadata").put("resourceVersion", version);
         change.accept(patch);
-        Answer answer = send(new Request("PATCH", path(), KubeApi.MERGE_PATCH, Json.write(patch)));
+        Answer answer =
+                api.send(new Request("PATCH", path(), KubeApi.MERGE_PATCH, Json.write(patch)));
         if (answer.status() == 409) {
             return false;
         }
-        need(answer, "change node " + name);
+        ApiCalls.need(answer, "change node " + name);
         return true;
     }
 
@@ -209,20 +209,20 @@ final class NodeActions {
             return Optional.empty();
         }
         forgetPassword();
-        for (NodePod pod : NodePod.of(this, name)) {
+        for (NodePod pod : NodePod.all(api, name)) {
             if (pod.ending()) {
-                pod.forget(this);
+                pod.forget(api);
             }
         }
         ObjectNode options = Json.object();
         options.put("kind", "DeleteOptions").put("apiVersion", "v1");
         options.putObject("preconditions").put("uid", uid);
-        Answer answer = send(new Request("DELETE", path(), KubeApi.JSON, Json.write(options)));
+        Answer answer = api.send(new Request("DELETE", path(), KubeApi.JSON, Json.write(options)));
         if (answer.status() == 409) {
-            throw another(message(answer));
+            throw another(ApiCalls.message(answer));
         }
         if (answer.status() != 404) {
-            need(answer, "delete node " + name);
+            ApiCalls.need(answer, "delete node " + name);
         }
         awaitGone();
         return Optional.of("deleted node " + name + " (uid " + uid + ") and its password");
@@ -255,14 +255,14 @@ final class NodeActions {
 
     private Optional<String> forgetPassword() throws StepEnded, InterruptedException {
         Answer secret =
-                send(
+                api.send(
                         Request.delete(
                                 "/api/v1/namespaces/kube-system/secrets/%s.node-password.k3s"
                                         .formatted(name)));
         if (secret.status() == 404) {
             return Optional.empty();
         }
-        need(secret, "delete the password of node " + name);
+        ApiCalls.need(secret, "delete the password of node " + name);
         return Optional.of("deleted the password of node " + name);
     }
 
@@ -272,12 +272,12 @@ final class NodeActions {
      * @throws StepEnded if it is another one than the plan was made for
      */
     Optional<JsonNode> node() throws StepEnded, IOException, InterruptedException {
-        Answer answer = send(Request.get(path()));
+        Answer answer = api.send(Request.get(path()));
         if (answer.status() == 404) {
             return Optional.empty();
         }
-        need(answer, "read node " + name);
-        JsonNode node = json(answer);
+        ApiCalls.need(answer, "read node " + name);
+        JsonNode node = ApiCalls.json(answer);
         String there = node.path("metadata").path("uid").asString("");
         if (!uid.isEmpty() && !there.equals(uid)) {
             throw another("it has uid " + there + ", the plan was for " + uid);
@@ -291,48 +291,5 @@ final class NodeActions {
 
     private String path() {
         return "/api/v1/nodes/" + name;
-    }
-
-    Answer send(Request request) throws StepEnded, InterruptedException {
-        return send(api, request);
-    }
-
-    static Answer send(KubeApi api, Request request) throws StepEnded, InterruptedException {
-        try {
-            return api.send(request, ANSWER);
-        } catch (IOException e) {
-            throw StepEnded.retry(
-                    Duration.ofSeconds(5), "cannot ask the API server: " + e.getMessage());
-        }
-    }
-
-    static void need(Answer answer, String what) throws StepEnded {
-        if (!answer.ok()) {
-            throw StepEnded.failed(
-                    "cannot %s: the API server answered %d: %s"
-                            .formatted(what, answer.status(), message(answer)));
-        }
-    }
-
-    static JsonNode json(Answer answer) throws StepEnded {
-        try {
-            return Json.read(answer.body());
-        } catch (JacksonException e) {
-            throw StepEnded.failed("cannot read the API server's answer: it is not JSON");
-        }
-    }
-
-    /** The server's own words, with those of its causes. */
-    static String message(Answer answer) {
-        try {
-            JsonNode status = Json.read(answer.body());
-            var words = new StringBuilder(status.path("message").asString(""));
-            for (JsonNode cause : status.path("details").path("causes")) {
-                words.append(' ').append(cause.path("message").asString(""));
-            }
-            return Printable.line(words.toString(), 300);
-        } catch (JacksonException e) {
-            return Printable.line(answer.body().strip(), 300);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.davit.agent.step;
 
+import java.util.Collections;
 import io.davit.agent.json.Json;
 import io.davit.agent.system.KubeApi;
 import io.davit.agent.system.KubeApi.Answer;
@@ -24,7 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
  *       node.
  *   <li>A Pod without an owner would be gone for good; that is for a person to accept.
  *   <li>Every other Pod is evicted, by its UID. What a PodDisruptionBudget holds is asked again
- *       each second; the budget is named meanwhile.
+ *       each second, or after the server's Retry-After; the budget is named meanwhile.
  *   <li>A kubelet that is silent for {@value #PATIENCE_SECONDS} seconds ends no Pod any more, and
  *       what runs there is in no Service: a budget guards nothing, and what is ending is left to
  *       the removal of the host's role, which ends every container.
@@ -52,6 +53,7 @@ final class NodeDrain {
             Pattern.compile("The disruption budget ([a-z0-9.-]{1,253}) ");
 
     private final StepContext work;
+    private final ApiCalls api;
     private final NodeActions node;
     private final String name;
     private final DrainRules rules;
@@ -59,9 +61,11 @@ final class NodeDrain {
     private Optional<Instant> silentSince = Optional.empty();
     private long waitedSeconds;
     private int moved;
+    private Duration delay = POLL;
 
-    NodeDrain(StepContext work, NodeActions node, String name, DrainRules rules) {
+    NodeDrain(StepContext work, ApiCalls api, NodeActions node, String name, DrainRules rules) {
         this.work = work;
+        this.api = api;
         this.node = node;
         this.name = name;
         this.rules = rules;
@@ -72,7 +76,7 @@ final class NodeDrain {
         while (true) {
             boolean silent = isSilent();
             List<NodePod> all =
-                    NodePod.of(node, name).stream().filter(pod -> !pod.stays()).toList();
+                    NodePod.unfinished(api, name).stream().filter(pod -> !pod.stays()).toList();
             List<NodePod> left = all.stream().filter(pod -> !isLeftToRemoval(pod, silent)).toList();
             if (left.isEmpty()) {
                 return done(all.size(), silent);
@@ -80,6 +84,7 @@ final class NodeDrain {
             needOwners(left);
             work.endIfCancelled(why(left));
             refused.clear();
+            delay = POLL;
             waitedSeconds = Duration.ofNanos(work.system().clock().nanoTime() - began).toSeconds();
             boolean late = waitedSeconds >= rules.timeout().toSeconds();
             var going = left.stream().filter(pod -> pod.owned() || !rules.skips()).toList();
@@ -104,8 +109,7 @@ final class NodeDrain {
                         "free what holds them, then apply again; or delete them with"
                                 + " --force-drain");
             }
-            work.progress(why(left));
-            work.pause(POLL);
+            api.await(delay, why(left));
         }
     }
 
@@ -159,7 +163,7 @@ final class NodeDrain {
         rules.graceSeconds().ifPresent(grace -> options.put("gracePeriodSeconds", grace));
         eviction.set("deleteOptions", options);
         Answer answer =
-                node.send(
+                api.sendOnce(
                         new Request(
                                 "POST",
                                 pod.path() + "/eviction",
@@ -167,17 +171,19 @@ final class NodeDrain {
                                 Json.write(eviction)));
         if (!answer.ok() && insist && answer.status() != 404) {
             answer =
-                    node.send(new Request("DELETE", pod.path(), KubeApi.JSON, Json.write(options)));
+                    api.sendOnce(
+                            new Request("DELETE", pod.path(), KubeApi.JSON, Json.write(options)));
         }
         if (answer.ok()) {
             moved++;
         } else if (answer.status() != 404 && answer.status() != 409) {
             refused.put(pod.toString(), reason(pod, answer));
+            delay = Collections.max(List.of(delay, ApiCalls.delay(answer)));
         }
     }
 
     private String reason(NodePod pod, Answer answer) throws StepEnded, InterruptedException {
-        String message = NodeActions.message(answer);
+        String message = ApiCalls.message(answer);
         var budget = BUDGET.matcher(message);
         if (!budget.find()) {
             return message;
@@ -194,11 +200,11 @@ final class NodeDrain {
     /** A budget that wants as many Pods as there are lets none go, however long one waits. */
     private void needRoom(NodePod pod, String budget) throws StepEnded, InterruptedException {
         Answer answer =
-                node.send(
+                api.sendOnce(
                         Request.get(
                                 "/apis/policy/v1/namespaces/%s/poddisruptionbudgets/%s"
                                         .formatted(pod.namespace(), budget)));
-        JsonNode status = answer.ok() ? NodeActions.json(answer).path("status") : Json.object();
+        JsonNode status = answer.ok() ? ApiCalls.json(answer).path("status") : Json.object();
         int pods = status.path("expectedPods").asInt(0);
         int wanted = status.path("desiredHealthy").asInt(0);
         if (pods > 0 && wanted >= pods) {
@@ -221,7 +227,8 @@ final class NodeDrain {
                                         .limit(5)
                                         .map(e -> e.getKey() + " is held by " + e.getValue())
                                         .toList());
-        return "%d Pods are left, %s: %s".formatted(left.size(), few(left), held);
+        return "%d Pods are left, %s: %s%s"
+                .formatted(left.size(), few(left), held, refused.size() > 5 ? " …" : "");
     }
 
     private static String few(List<NodePod> pods) {

@@ -1,5 +1,7 @@
 package io.davit.agent.step;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import io.davit.agent.json.Json;
 import io.davit.agent.system.KubeApi;
 import io.davit.agent.system.KubeApi.Answer;
@@ -7,7 +9,6 @@ import io.davit.agent.system.KubeApi.Request;
 import io.davit.agent.system.KubePod;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
@@ -28,16 +29,23 @@ record NodePod(
         boolean stays,
         Optional<Instant> endsBy) {
 
-    /** All that are bound to a node. */
-    static List<NodePod> of(NodeActions node, String name) throws StepEnded, InterruptedException {
-        Answer answer =
-                node.send(Request.get("/api/v1/pods?fieldSelector=spec.nodeName%3D" + name));
-        NodeActions.need(answer, "list the Pods of " + name);
-        var pods = new ArrayList<NodePod>();
-        for (JsonNode pod : NodeActions.json(answer).path("items")) {
-            pods.add(of(pod));
-        }
-        return pods;
+    /** Returns all Pods that are bound to a node. */
+    static List<NodePod> all(ApiCalls api, String node) throws StepEnded, InterruptedException {
+        return list(api, node, "");
+    }
+
+    /** Returns the Pods of a node without the finished ones, of which there can be thousands. */
+    static List<NodePod> unfinished(ApiCalls api, String node)
+            throws StepEnded, InterruptedException {
+        return list(api, node, ",status.phase!=Succeeded,status.phase!=Failed");
+    }
+
+    private static List<NodePod> list(ApiCalls api, String node, String moreFields)
+            throws StepEnded, InterruptedException {
+        String selector =
+                URLEncoder.encode("spec.nodeName=" + node + moreFields, StandardCharsets.UTF_8);
+        return api.list(
+                "/api/v1/pods?fieldSelector=" + selector, "list the Pods of " + node, NodePod::of);
     }
 
     private static NodePod of(JsonNode pod) {
@@ -76,11 +84,11 @@ record NodePod(
     }
 
     /** Takes its object away at once, for nobody is left who would confirm its end. */
-    void forget(NodeActions node) throws StepEnded, InterruptedException {
+    void forget(ApiCalls api) throws StepEnded, InterruptedException {
         String options = Json.write(options().put("gracePeriodSeconds", 0));
-        Answer answer = node.send(new Request("DELETE", path(), KubeApi.JSON, options));
+        Answer answer = api.send(new Request("DELETE", path(), KubeApi.JSON, options));
         if (answer.status() != 404 && answer.status() != 409) {
-            NodeActions.need(answer, "delete Pod " + this);
+            ApiCalls.need(answer, "delete Pod " + this);
         }
     }
 

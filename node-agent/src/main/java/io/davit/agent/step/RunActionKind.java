@@ -1,5 +1,6 @@
 package io.davit.agent.step;
 
+import io.davit.common.SizeLimit;
 import io.davit.agent.observe.ReadOnlyHost;
 import io.davit.agent.profile.Action;
 import io.davit.agent.profile.Profile;
@@ -12,7 +13,6 @@ import io.davit.proto.agent.v1.Step;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 /** A command of the profile, its arguments held to their grammars. */
 final class RunActionKind implements StepKind {
 
-    private static final int ANSWER_LIMIT = 64 * 1024;
+    private static final SizeLimit ANSWER_LIMIT = SizeLimit.kibibytes(64);
     private static final Duration POLL = Duration.ofMillis(200);
 
     @Override
@@ -254,7 +254,7 @@ final class RunActionKind implements StepKind {
                         "cannot run %s: it answered %d".formatted(action.name(), status));
             }
             try (var body = connection.getInputStream()) {
-                return new String(body.readNBytes(ANSWER_LIMIT), StandardCharsets.UTF_8);
+                return ANSWER_LIMIT.readText(body, "the answer");
             }
         } finally {
             connection.disconnect();

@@ -1,5 +1,6 @@
 package io.davit.agent.system;
 
+import io.davit.common.SizeLimit;
 import io.davit.agent.json.Json;
 import io.davit.common.ConfigYaml;
 import io.davit.common.Secret;
@@ -28,7 +29,7 @@ public final class GatewayDatastore implements Datastore {
     private static final String CONFIG = "/etc/rancher/k3s/config.yaml";
     private static final String PKI = "/etc/rancher/k3s/etcd/";
     private static final int FILE_LIMIT = 256 * 1024;
-    private static final int ANSWER_LIMIT = 8 * 1024 * 1024;
+    private static final SizeLimit ANSWER_LIMIT = SizeLimit.mebibytes(8);
 
     private final FileView files;
 
@@ -115,7 +116,7 @@ public final class GatewayDatastore implements Datastore {
                 throw new IOException("it answered " + connection.getResponseCode());
             }
             try (var in = connection.getInputStream()) {
-                return Json.read(in.readNBytes(ANSWER_LIMIT));
+                return Json.read(ANSWER_LIMIT.read(in, "the answer"));
             }
         } catch (JacksonException e) {
             throw new IOException("it answered no JSON", e);

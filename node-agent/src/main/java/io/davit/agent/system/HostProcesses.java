@@ -9,8 +9,6 @@ import java.util.concurrent.TimeUnit;
 /** Programs on this host, without a shell and with a clean environment. */
 public final class HostProcesses implements Processes {
 
-    private static final int OUTPUT_CAP = 1024 * 1024;
-
     @Override
     public Finished run(Command command) throws IOException, InterruptedException {
         var builder = new ProcessBuilder(command.argv());
@@ -43,6 +41,10 @@ public final class HostProcesses implements Processes {
             }
             stdout.awaitEnd();
             stderr.awaitEnd();
+            if (stdout.overflowed() || stderr.overflowed()) {
+                throw Finished.OUTPUT_LIMIT.exceededBy(
+                        "the output of " + command.argv().getFirst());
+            }
             return new Finished(process.exitValue(), stdout.text(), stderr.text());
         } catch (InterruptedException e) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -69,7 +71,10 @@ public final class HostProcesses implements Processes {
             try (from) {
                 for (int n = from.read(buffer); n >= 0; n = from.read(buffer)) {
                     synchronized (kept) {
-                        kept.write(buffer, 0, Math.min(n, OUTPUT_CAP - kept.size()));
+                        kept.write(
+                                buffer,
+                                0,
+                                Math.min(n, Finished.OUTPUT_LIMIT.bytes() + 1 - kept.size()));
                     }
                 }
             } catch (IOException e) {
@@ -82,6 +87,12 @@ public final class HostProcesses implements Processes {
         /** A grandchild may hold the pipe open for longer than the program lives. */
         void awaitEnd() throws InterruptedException {
             end.await(2, TimeUnit.SECONDS);
+        }
+
+        boolean overflowed() {
+            synchronized (kept) {
+                return kept.size() > Finished.OUTPUT_LIMIT.bytes();
+            }
         }
 
         String text() {

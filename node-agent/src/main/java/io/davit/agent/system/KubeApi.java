@@ -1,5 +1,6 @@
 package io.davit.agent.system;
 
+import java.util.Optional;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -48,8 +49,14 @@ public interface KubeApi {
      * What was answered, whatever its status.
      *
      * @param status of HTTP
+     * @param retryAfter the Retry-After header, if the server sent one
      */
-    record Answer(int status, String body) {
+    record Answer(int status, String body, Optional<Duration> retryAfter) {
+
+        /** Creates an answer without a Retry-After header. */
+        public Answer(int status, String body) {
+            this(status, body, Optional.empty());
+        }
 
         public boolean ok() {
             return status >= 200 && status < 300;
@@ -59,6 +66,7 @@ public interface KubeApi {
     /**
      * Asks once.
      *
+     * @throws io.davit.common.SizeLimit.ExceededException if the answer is too large for memory
      * @throws IOException with a reason for people if there is no whole answer within the deadline:
      *     k3s has no admin credential yet, nothing listens, the certificate is not its CA's
      */

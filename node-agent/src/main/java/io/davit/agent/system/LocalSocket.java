@@ -1,6 +1,7 @@
 package io.davit.agent.system;
 
-import java.io.ByteArrayOutputStream;
+import io.davit.common.SizeLimit;
+import java.nio.channels.Channels;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -17,7 +18,7 @@ import java.util.concurrent.TimeoutException;
 /** A service's unix socket that answers one line and closes. */
 public final class LocalSocket {
 
-    private static final int ANSWER_LIMIT = 256 * 1024;
+    private static final SizeLimit ANSWER_LIMIT = SizeLimit.mebibytes(1);
 
     private LocalSocket() {}
 
@@ -55,13 +56,7 @@ public final class LocalSocket {
                 channel.write(out);
             }
             channel.shutdownOutput();
-            var answer = new ByteArrayOutputStream();
-            var buffer = ByteBuffer.allocate(4096);
-            while (answer.size() < ANSWER_LIMIT && channel.read(buffer) >= 0) {
-                answer.write(buffer.array(), 0, buffer.position());
-                buffer.clear();
-            }
-            return answer.toString(StandardCharsets.UTF_8);
+            return ANSWER_LIMIT.readText(Channels.newInputStream(channel), "the answer");
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.davit.agent.system;
 
+import java.util.Optional;
+import io.davit.common.SizeLimit;
 import io.davit.common.Digests;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -34,11 +36,11 @@ public final class LoopbackKubeApi implements KubeApi {
 
     private static final int FILE_LIMIT = 256 * 1024;
 
-    /** A list of the Pods of one node is far below. */
-    private static final long BODY_LIMIT = 8L * 1024 * 1024;
+    /** Several times the largest object that etcd stores. Lists are read in pages. */
+    private static final SizeLimit BODY_LIMIT = SizeLimit.mebibytes(8);
 
     private static final BodyHandler<String> WHOLE =
-            BodyHandlers.limiting(BodyHandlers.ofString(), BODY_LIMIT);
+            BodyHandlers.limiting(BodyHandlers.ofString(), BODY_LIMIT.bytes());
 
     private final FileView files;
     private @Nullable Open open;
@@ -62,10 +64,16 @@ public final class LoopbackKubeApi implements KubeApi {
     public Answer lines(String path, String beginning, Duration deadline)
             throws IOException, InterruptedException {
         BodyHandler<String> chosen = MatchingLines.handler(beginning);
-        return ask(
-                Request.get(path),
-                answer -> (answer.statusCode() == 200 ? chosen : WHOLE).apply(answer),
-                deadline);
+        Answer lines =
+                ask(
+                        Request.get(path),
+                        answer -> (answer.statusCode() == 200 ? chosen : WHOLE).apply(answer),
+                        deadline);
+        if (lines.body().length() > MatchingLines.KEPT.bytes()) {
+            throw MatchingLines.KEPT.exceededBy(
+                    "the text of the lines " + beginning + " in " + path);
+        }
+        return lines;
     }
 
     private Answer ask(Request request, BodyHandler<String> body, Duration deadline)
@@ -82,14 +90,25 @@ public final class LoopbackKubeApi implements KubeApi {
         var asked = connection.client().sendAsync(builder.build(), body);
         try {
             HttpResponse<String> answer = asked.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
-            return new Answer(answer.statusCode(), answer.body());
+            return new Answer(answer.statusCode(), answer.body(), retryAfter(answer));
         } catch (TimeoutException e) {
             throw new IOException("no answer within " + deadline.toSeconds() + " s", e);
         } catch (ExecutionException e) {
+            if (cause(e).equals("body exceeds capacity: " + BODY_LIMIT.bytes())) {
+                throw BODY_LIMIT.exceededBy("the answer to " + request.path());
+            }
             throw new IOException(cause(e), e);
         } finally {
             asked.cancel(true);
         }
+    }
+
+    /** The API server always sends seconds, never a date. */
+    private static Optional<Duration> retryAfter(HttpResponse<?> answer) {
+        return answer.headers()
+                .firstValue("Retry-After")
+                .filter(value -> value.matches("[0-9]{1,9}"))
+                .map(value -> Duration.ofSeconds(Long.parseLong(value)));
     }
 
     private static HttpRequest.BodyPublisher body(Request request) {

@@ -1,5 +1,6 @@
 package io.davit.agent.system;
 
+import io.davit.common.SizeLimit;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +12,8 @@ final class MatchingLines implements Flow.Subscriber<String> {
     /** Of the whole answer. A busy API server's metrics have some ten MiB. */
     private static final long LONGEST = 256L * 1024 * 1024;
 
-    private static final int MOST_CHARACTERS = 256 * 1024;
+    /** Collection stops one line beyond this size, so the caller can detect the excess. */
+    static final SizeLimit KEPT = SizeLimit.kibibytes(256);
 
     private final String beginning;
     private final StringBuilder found = new StringBuilder();
@@ -38,7 +40,7 @@ final class MatchingLines implements Flow.Subscriber<String> {
 
     @Override
     public void onNext(String line) {
-        if (line.startsWith(beginning) && found.length() + line.length() < MOST_CHARACTERS) {
+        if (line.startsWith(beginning) && found.length() <= KEPT.bytes()) {
             found.append(line).append('\n');
         }
     }

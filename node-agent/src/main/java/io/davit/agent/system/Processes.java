@@ -8,7 +8,7 @@ public interface Processes {
     /**
      * Runs it to its end, or kills it at its deadline.
      *
-     * @throws IOException if it cannot be started
+     * @throws IOException if it cannot be started, or its output is too large for memory
      */
     Finished run(Command command) throws IOException, InterruptedException;
 }

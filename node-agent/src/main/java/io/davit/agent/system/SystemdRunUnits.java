@@ -1,7 +1,6 @@
 package io.davit.agent.system;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +15,6 @@ import java.util.List;
 public final class SystemdRunUnits implements TransientUnits {
 
     private static final Duration POLL = Duration.ofMillis(200);
-    private static final int OUTPUT_CAP = 256 * 1024;
 
     private final Processes processes;
     private final Systemd systemd;
@@ -57,7 +55,9 @@ public final class SystemdRunUnits implements TransientUnits {
                         "--property=StandardError=append:" + output,
                         "--property=RuntimeMaxSec=" + Math.max(1, deadline.toSeconds()),
                         "--setenv=LC_ALL=C.UTF-8",
-                        "--setenv=DEBIAN_FRONTEND=noninteractive"));
+                        "--setenv=DEBIAN_FRONTEND=noninteractive",
+                        // needrestart would restart services that are in no plan after an apt run
+                        "--setenv=NEEDRESTART_SUSPEND=1"));
         properties.forEach(property -> command.add("--property=" + property));
         command.add("--");
         command.addAll(argv);
@@ -115,7 +115,7 @@ public final class SystemdRunUnits implements TransientUnits {
             return "";
         }
         try (var in = Files.newInputStream(output)) {
-            return new String(in.readNBytes(OUTPUT_CAP), StandardCharsets.UTF_8);
+            return Finished.OUTPUT_LIMIT.readText(in, "the program output in " + output);
         }
     }
 }

@@ -50,7 +50,7 @@ final class BootstrapDataTest {
         harness.host
                 .kubeApi()
                 .answer(
-                        "GET /api/v1/nodes?labelSelector=node-role.kubernetes.io%2Fcontrol-plane",
+                        "GET /api/v1/nodes?labelSelector=node-role.kubernetes.io%2Fcontrol-plane&limit=100",
                         200,
                         """
                         {"items":[{"metadata":{"name":"s1"}},{"metadata":{"name":"s2","annotations":

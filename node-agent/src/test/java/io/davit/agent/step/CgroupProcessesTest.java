@@ -28,7 +28,7 @@ final class CgroupProcessesTest {
 
     private void write(String path, String text) throws IOException {
         Path file = files().resolve(path);
-        Files.createDirectories(file.resolveSibling("."). normalize());
+        Files.createDirectories(file.resolveSibling(".").normalize());
         Files.writeString(file, text);
     }
 

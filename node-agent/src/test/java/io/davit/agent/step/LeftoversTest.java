@@ -115,7 +115,8 @@ final class LeftoversTest {
 
     @Test
     void theRulesOfThousandsOfServicesAreRemoved() throws Exception {
-        String service = "-A KUBE-SERVICES -d 198.19.128.1/32 -p tcp -j KUBE-SVC-NPX46M4PTMTKRN6Y\n";
+        String service =
+                "-A KUBE-SERVICES -d 198.19.128.1/32 -p tcp -j KUBE-SVC-NPX46M4PTMTKRN6Y\n";
         String last = "-A OUTPUT -m comment --comment \"Büro\" -j ACCEPT\nCOMMIT\n";
         outside.rules(RULES.replace("COMMIT\n", service.repeat(150_000) + last));
 

@@ -110,7 +110,8 @@ class NodeActionsTest {
                 return new Answer(was ? 200 : 404, "{}");
             }
             if (request.path().startsWith("/api/v1/pods?")) {
-                assertThat(request.path()).endsWith("?fieldSelector=spec.nodeName%3Dw1");
+                assertThat(request.path())
+                        .containsPattern("\\?fieldSelector=spec.nodeName%3Dw1(%2C|&)");
                 return new Answer(200, "{\"items\":[" + String.join(",", pods.values()) + "]}");
             }
             if (request.path().startsWith("/apis/policy/v1/")) {

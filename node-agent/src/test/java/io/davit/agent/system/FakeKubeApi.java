@@ -1,5 +1,6 @@
 package io.davit.agent.system;
 
+import io.davit.common.SizeLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers that a test writes down; whatever it does not know is refused, as without a server. */
 public final class FakeKubeApi implements KubeApi {
+
+    private static final SizeLimit BODY_LIMIT = SizeLimit.mebibytes(8);
 
     private final Map<String, Answer> answers = new ConcurrentHashMap<>();
     private volatile @Nullable Function<Request, Answer> server;
@@ -48,7 +51,11 @@ public final class FakeKubeApi implements KubeApi {
         if (now == null) {
             throw new IOException("connection refused");
         }
-        return now.apply(request);
+        answer = now.apply(request);
+        if (answer.body().length() > BODY_LIMIT.bytes()) {
+            throw BODY_LIMIT.exceededBy("the answer to " + request.path());
+        }
+        return answer;
     }
 
     @Override

@@ -54,12 +54,19 @@ final class HostSystemTest {
     }
 
     @Test
-    void aProgramReadsWhatItIsGivenAndItsOutputIsCapped() throws Exception {
+    void aProgramReadsItsInputAndItsWholeOutputIsReturned() throws Exception {
         byte[] large = new byte[3 * 1024 * 1024];
         var finished =
                 processes.run(new Command(List.of("cat"), Map.of(), large, Duration.ofSeconds(20)));
         assertThat(finished.exitCode()).isZero();
-        assertThat(finished.stdout()).hasSize(1024 * 1024);
+        assertThat(finished.stdout()).hasSize(large.length);
+    }
+
+    @Test
+    void outputBeyondTheLimitIsAnError() {
+        var command = Command.of(Duration.ofSeconds(60), "head", "-c", "9M", "/dev/zero");
+        assertThatThrownBy(() -> processes.run(command))
+                .hasMessage("the output of head is larger than the limit of 8 MiB");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.davit.agent.system;
 
+import io.davit.common.SizeLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -113,6 +114,17 @@ final class LoopbackKubeApiTest {
                                 who, exchange.getRequestMethod(), exchange.getRequestURI(), body));
         switch (exchange.getRequestURI().getPath()) {
             case "/hangs" -> awaitEnd();
+            case "/many" -> {
+                exchange.sendResponseHeaders(200, 0);
+                String line = "wanted{" + "x".repeat(1_000) + "} 1\n";
+                try (var out = exchange.getResponseBody()) {
+                    out.write(line.repeat(300).getBytes(StandardCharsets.UTF_8));
+                }
+            }
+            case "/busy" -> {
+                exchange.getResponseHeaders().add("Retry-After", "7");
+                exchange.sendResponseHeaders(429, -1);
+            }
             case "/endless" -> {
                 exchange.sendResponseHeaders(200, 0);
                 try (var out = exchange.getResponseBody()) {
@@ -308,9 +320,24 @@ final class LoopbackKubeApiTest {
         assertThatThrownBy(() -> api.send(KubeApi.Request.get("/hangs"), Duration.ofSeconds(1)))
                 .hasMessage("no answer within 1 s");
         assertThatThrownBy(() -> api.send(KubeApi.Request.get("/endless"), DEADLINE))
-                .isInstanceOf(IOException.class);
+                .isInstanceOf(SizeLimit.ExceededException.class)
+                .hasMessage("the answer to /endless is larger than the limit of 8 MiB");
         server.stop(0);
         assertThatThrownBy(() -> api.send(KubeApi.Request.get("/readyz"), DEADLINE))
                 .hasMessage("connection refused");
+    }
+
+    @Test
+    void readsRetryAfter() throws Exception {
+        kubeconfig(ca, admin, sec1(adminKeys));
+        assertThat(api.send(KubeApi.Request.get("/busy"), DEADLINE).retryAfter())
+                .contains(Duration.ofSeconds(7));
+    }
+
+    @Test
+    void refusesTooManyMatchingLinesInsteadOfDroppingSome() throws Exception {
+        kubeconfig(ca, admin, sec1(adminKeys));
+        assertThatThrownBy(() -> api.lines("/many", "wanted{", DEADLINE))
+                .hasMessageContaining("larger than the limit of 256 KiB");
     }
 }
