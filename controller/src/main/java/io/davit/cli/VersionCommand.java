@@ -2,6 +2,7 @@ package io.davit.cli;
 
 import io.davit.cli.client.Credential;
 import io.davit.cli.client.ExitCode;
+import io.davit.common.SourceId;
 import io.davit.controller.serve.Version;
 import io.davit.proto.operator.v1.VersionRequest;
 import io.davit.proto.operator.v1.VersionResponse;
@@ -27,10 +28,14 @@ final class VersionCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Output out = output.out();
+        String client = "davit " + SourceId.describe(Version.current(), SourceId.current());
         if (clientOnly || !Files.exists(Credential.usualFolder())) {
             out.show(
-                    VersionResponse.newBuilder().setVersion(Version.current()).build(),
-                    () -> out.line("davit " + Version.current()));
+                    VersionResponse.newBuilder()
+                            .setVersion(Version.current())
+                            .setSourceId(SourceId.current())
+                            .build(),
+                    () -> out.line(client));
             return ExitCode.OK;
         }
         VersionResponse answer =
@@ -39,11 +44,12 @@ final class VersionCommand implements Callable<Integer> {
         out.show(
                 answer,
                 () -> {
-                    out.line("davit " + Version.current());
+                    out.line(client);
                     out.line(
                             "controller %s, protocol %d, epoch %d"
                                     .formatted(
-                                            answer.getVersion(),
+                                            SourceId.describe(
+                                                    answer.getVersion(), answer.getSourceId()),
                                             answer.getProtocol(),
                                             answer.getEpoch()));
                     if (answer.getAgentsCount() > 0) {

@@ -1,5 +1,6 @@
 package io.davit.controller.api;
 
+import io.davit.common.SourceId;
 import io.davit.controller.access.Answers;
 import io.davit.proto.agent.v1.Protocol;
 import io.davit.proto.operator.v1.ControllerGrpc;
@@ -38,6 +39,7 @@ public final class ControllerService extends ControllerGrpc.ControllerImplBase {
                     var answer =
                             VersionResponse.newBuilder()
                                     .setVersion(version)
+                                    .setSourceId(SourceId.current())
                                     .setProtocol(Protocol.PROTOCOL_CURRENT_VALUE)
                                     .setEpoch(epoch)
                                     .setNow(Answers.timestamp(clock.instant()));

@@ -21,6 +21,7 @@ import io.davit.agent.upgrade.OwnBuild;
 import io.davit.common.AtomicFiles;
 import io.davit.common.CheckedChain;
 import io.davit.common.FingerprintWords;
+import io.davit.common.SourceId;
 import io.davit.common.StateLock;
 import io.davit.proto.agent.v1.HostFacts;
 import java.io.IOException;
@@ -63,7 +64,12 @@ public final class AgentMain {
                             DoctorCommand.show(asked, version(), System.out);
                     case CommandLine.ResetEpoch() -> resetEpoch();
                     case CommandLine.Fingerprint() -> fingerprint();
-                    case CommandLine.Version() -> print(System.out, "davit-agent " + version(), 0);
+                    case CommandLine.Version() ->
+                            print(
+                                    System.out,
+                                    "davit-agent "
+                                            + SourceId.describe(version(), SourceId.current()),
+                                    0);
                     case CommandLine.Help() -> print(System.out, CommandLine.USAGE.strip(), 0);
                     case CommandLine.Wrong(String why) ->
                             print(
