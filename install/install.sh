@@ -108,7 +108,7 @@ check_machine() {
   [ "$(uname -s)" = Linux ] || fail "cannot install: this is $(uname -s), and Linux is needed"
   [ -d /run/systemd/system ] || fail "cannot install: systemd does not run this machine"
   systemd=$(systemctl --version | sed -n '1s/^systemd \([0-9]*\).*/\1/p')
-  [ "${systemd:-0}" -ge 247 ] || fail "cannot install: systemd ${systemd:-?} is too old, 247 is needed"
+  [ "${systemd:-0}" -ge 249 ] || fail "cannot install: systemd ${systemd:-?} is too old, 249 is needed"
 }
 
 # Each would overwrite, and later take away, what the other put here.
@@ -133,9 +133,18 @@ check_package() {
     "mount -o remount,exec the file system it is on, and take noexec out of /etc/fstab"
   wrong=$(cd "$here" && sha256sum --check --quiet SHA256SUMS 2>&1) ||
     fail "cannot install: files differ from SHA256SUMS: $(printf %s "$wrong" | head -n 3 | tr '\n' ' ')" "fetch and unpack the archive again"
-  "$here/runtime/bin/java" -version >/dev/null 2>&1 ||
-    fail "cannot install: the Java runtime of this package does not start on $(uname -m) here" "take the archive for this architecture; the C library must be as new as the builder's"
+  [ $agent = no ] || check_starts agent/bin/davit-agent version
+  [ $controller = no ] || check_starts controller/bin/davit version --client
+  [ $controller = no ] || check_starts controller/bin/davit serve --help # the daemon has its own options and AOT cache
   version=$(cat "$here/VERSION")
+}
+
+check_starts() { # LAUNCHER ARGUMENT...
+  output=$(cd "$here" && "$@" 2>&1) && return 0
+  status=$?
+  printf '%s\n' "$output" >&2
+  fail "cannot install: '$*' exits with status $status on this $(uname -m) machine (its output is above); nothing was changed" \
+    "use the archive for this architecture, built by install/release, on a supported OS"
 }
 
 is_noexec() { # DIRECTORY

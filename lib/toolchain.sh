@@ -8,6 +8,7 @@ jdk_sha256_x64=68982529869257d0ee6b824ec5aa270ff8b118bb438670da0b97ebdab178d7fb
 jdk_sha256_aarch64=bb5b2ded252f21c6090cf780b0a408ad0d83bbb557e702955643557f13231880
 jdk_source=${DAVIT_JDK_SOURCE:-https://github.com/adoptium/temurin25-binaries/releases/download}
 tools=.tools
+jdk_pinned=$PWD/$tools/jdk-$jdk_version
 
 say() { printf '\n== %s\n' "$*"; }
 die() {
@@ -29,9 +30,9 @@ os_packages() {
     DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends -y "${missing[@]}" >/dev/null
 }
 
-# Sets JAVA_HOME to a JDK 25: the one that is set, one in the usual places, else the OS's package, else one of our own.
+# Sets JAVA_HOME to the first JDK 25 of: JAVA_HOME, the pinned JDK if it is cached, an installed JDK, the OS package, a new download.
 jdk_ready() {
-    jdk_found "${JAVA_HOME:-/nonexistent}" /usr/lib/jvm/* /opt/java/* /opt/jdk* "$PWD/$tools"/jdk-* && return 0
+    jdk_found "${JAVA_HOME:-/nonexistent}" "$jdk_pinned" /usr/lib/jvm/* /opt/java/* /opt/jdk* "$PWD/$tools"/jdk-* && return 0
     if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
         apt-get -qq update
         # No pipe into grep -q: it may leave before the other has written all, which pipefail takes for a failure.
@@ -40,8 +41,13 @@ jdk_ready() {
             jdk_found /usr/lib/jvm/*25* && return 0
         fi
     fi
-    jdk_fetched
-    jdk_found "$PWD/$tools"/jdk-* || die "cannot run the JDK 25 in $tools: see what $tools/jdk-$jdk_version/bin/javac -version says"
+    pinned_jdk_ready JAVA_HOME
+}
+
+# Sets JAVA_HOME to the pinned JDK, and downloads it first if it is not cached.
+pinned_jdk_ready() { # VARIABLE: the variable that error messages suggest for selecting another JDK
+    [ -d "$jdk_pinned" ] || jdk_fetched "$1"
+    jdk_found "$jdk_pinned" || die "cannot run $jdk_pinned/bin/javac" "  → delete $jdk_pinned to download it again"
 }
 
 jdk_found() { # DIRECTORY...
@@ -55,24 +61,23 @@ jdk_found() { # DIRECTORY...
     return 1
 }
 
-# Debian 12 and Ubuntu 22.04 have no JDK 25.
-jdk_fetched() {
+jdk_fetched() { # VARIABLE: see pinned_jdk_ready
     local arch sum name new=$tools/jdk.new
     case $(uname -m) in
     x86_64) arch=x64 sum=$jdk_sha256_x64 ;;
     aarch64) arch=aarch64 sum=$jdk_sha256_aarch64 ;;
-    *) die "cannot fetch a JDK 25 for $(uname -m): amd64 and arm64 are known" "  → install one and set JAVA_HOME" ;;
+    *) die "cannot fetch a JDK 25 for $(uname -m): amd64 and arm64 are known" "  → install one and set $1" ;;
     esac
     name=OpenJDK25U-jdk_${arch}_linux_hotspot_${jdk_version/+/_}.tar.gz
-    say "Fetching a JDK 25 into $tools (140 MB): this OS has none"
+    say "Downloading Temurin $jdk_version into $tools (140 MB)"
     command -v curl >/dev/null || os_packages curl ca-certificates
     rm -rf "$new"
     mkdir -p "$new"
     curl -fL --retry 3 --progress-bar -o "$new.tar.gz" "$jdk_source/jdk-${jdk_version/+/%2B}/$name" ||
         die "cannot fetch a JDK 25 from $jdk_source" \
-            "  → install one (adoptium.net) and set JAVA_HOME, or name a mirror of that address in DAVIT_JDK_SOURCE"
+            "  → install one (adoptium.net) and set $1, or name a mirror of that address in DAVIT_JDK_SOURCE"
     echo "$sum  $new.tar.gz" | sha256sum --check --status ||
-        die "cannot use the JDK from $jdk_source: its SHA-256 is not $sum" "  → something between here and there changes it; install one by hand and set JAVA_HOME"
+        die "cannot use the JDK from $jdk_source: its SHA-256 is not $sum" "  → something between here and there changes it; install one by hand and set $1"
     tar -xzf "$new.tar.gz" --strip-components=1 -C "$new"
     rm -f "$new.tar.gz"
     mv "$new" "$tools/jdk-$jdk_version"
@@ -95,15 +100,10 @@ maven_ready() {
 
 maven() { $tools/apache-maven-$maven_version/bin/mvn "$@"; }
 
-# What ./quickstart compiled without its checks is compiled again; Maven would take it for done.
-checked() {
-    [ -e $tools/unchecked ] || return 0
-    rm -rf {common,controller,node-agent,install}/target/{classes,test-classes,maven-status} $tools/unchecked
-}
-
 toolchain_ready() {
     [ "$(uname -s)" = Linux ] || die "cannot build here: Linux is needed, this is $(uname -s)"
     command -v dpkg-query >/dev/null || die "cannot build here: Debian or Ubuntu is needed (dpkg-query was not found)"
+    os_packages git
     jdk_ready
     maven_ready
 }
