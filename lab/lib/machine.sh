@@ -21,8 +21,13 @@ machine_raise() { # KEY VALUE: never lowers
   ((now >= $2)) || sysctl -qw "$1=$2" || say "lab: cannot raise sysctl $1 from $now to $2; going on"
 }
 
+# K3s needs these modules, and a lab host cannot load them because it has no /lib/modules. The kernel loads the other network modules
+# on demand. Errors are ignored: a kernel that has the modules built in may come without modprobe or /lib/modules.
+machine_load_modules() { modprobe --quiet --all br_netfilter overlay nf_conntrack 2>/dev/null || true; }
+
 machine_register_locked() {
   local key value saved
+  machine_load_modules
   mkdir -p "$MACHINE_DIR"
   saved=$MACHINE_DIR/sysctls.$(boot_id)
   if [ ! -e "$saved" ]; then
