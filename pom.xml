@@ -346,6 +346,9 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-exports</arg>
+            <!-- ./verify reads the warnings (lib/lint), and javac prints only the first 100 by default. -->
+            <arg>-Xmaxwarns</arg>
+            <arg>1000000</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:UnusedVariable:ERROR -Xep:ReturnValueIgnored:ERROR -Xep:DefaultCharset:ERROR -Xep:StringSplitter:OFF -Xep:AddressSelection:OFF</arg>
           </compilerArgs>
@@ -406,7 +409,7 @@
 
   <profiles>
     <profile>
-      <!-- For ./quickstart: the programs alone, a third of the time. ./verify checks everything, see lib/toolchain.sh. -->
+      <!-- For ./quickstart: the programs alone, a third of the time. ./verify checks everything, see lib/lint/lint.sh. -->
       <id>unchecked</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
