@@ -4,7 +4,7 @@
 
   <groupId>io.davit</groupId>
   <artifactId>davit</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.1-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Davit</name>
   <description>Builds and keeps highly available K3s clusters on machines that already exist.</description>

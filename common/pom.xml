@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.davit</groupId>
     <artifactId>davit</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.1-SNAPSHOT</version>
   </parent>
   <artifactId>davit-common</artifactId>
   <name>Davit common</name>
