@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  */
 class CompatibilityTest {
 
-    private static final Path RELEASED = Path.of("src/test/resources/released.binpb");
+    private static final Path RELEASED = Path.of("../released/147a85a3/released.binpb");
 
     private static FileDescriptorSet today() {
         var set = FileDescriptorSet.newBuilder();

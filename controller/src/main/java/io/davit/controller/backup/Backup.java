@@ -105,10 +105,13 @@ public final class Backup {
         var secrets = new SealedSecrets(KeyFile.parse(key.reveal(), sources.keyFile(), random));
         long epoch;
         String pin;
+        Path state;
         try (SqliteStore store = SqliteStore.open(copy.file())) {
             var records = new Records(store);
             epoch = StoredEpoch.last(records);
             pin = ControllerPki.load(records, secrets, clock, random).rootPin();
+            // The release that wrote the state must be able to restore its backup.
+            state = store.beforeMigration().orElse(copy.file());
         }
         var parts = new ArrayList<Manifest.Part>();
         parts.add(inMemory(Manifest.Kind.KEY, "controller.key", sources.keyFile(), key, entries));
@@ -123,7 +126,7 @@ public final class Backup {
                                 entries));
             }
         }
-        var content = new Manifest.Content(Files.size(copy.file()), Digests.sha256Hex(copy.file()));
+        var content = new Manifest.Content(Files.size(state), Digests.sha256Hex(state));
         parts.add(
                 part(
                         Manifest.Kind.STATE,
@@ -131,7 +134,7 @@ public final class Backup {
                         sources.state().resolve(SqliteStore.FILE_NAME),
                         copy.original(),
                         content));
-        entries.add(new BackupFile.Stored(SqliteStore.FILE_NAME, copy.file()));
+        entries.add(new BackupFile.Stored(SqliteStore.FILE_NAME, state));
         var config = Secret.of(Files.readAllBytes(sources.config()));
         parts.add(
                 inMemory(

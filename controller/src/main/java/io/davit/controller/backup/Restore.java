@@ -5,6 +5,7 @@ import io.davit.common.AtomicFiles.Ownership;
 import io.davit.common.Digests;
 import io.davit.common.Names;
 import io.davit.common.Secret;
+import io.davit.controller.agentlink.StoredEpoch;
 import io.davit.controller.audit.Actor;
 import io.davit.controller.audit.Change;
 import io.davit.controller.audit.Changes;
@@ -315,7 +316,9 @@ public final class Restore {
         try (SqliteStore store = SqliteStore.open(state)) {
             var records = new Records(store);
             var changes = new Changes(store, secrets.require(records, Changes.KEY_NAME), clock);
-            var mark = new RestoredMark(manifest.takenAt(), clock.instant(), manifest.epoch());
+            var mark =
+                    new RestoredMark(
+                            manifest.takenAt(), clock.instant(), StoredEpoch.last(records));
             changes.make(
                     new Change(new Actor("root", "", ""), "restore", "controller", mark.toString()),
                     transaction -> {

@@ -9,7 +9,8 @@ import java.time.Instant;
  * What stays of a certificate once it is given out.
  *
  * @param sha256 of the whole certificate: whoever has an authority's key can make another one of
- *     this number
+ *     this number. Empty for an operator's certificate from release 6719f907, which stored only the
+ *     serial number
  * @param subject identity or common name
  * @param issuer which authority: "agent", "operator", "controller", "prod/client-ca"
  * @param issuedFor who asked, for people
@@ -31,7 +32,9 @@ public record CertificateRecord(
 
     /** Whether the very certificate of this number and digest was given out, and still stands. */
     public static boolean isGivenOut(Reads reads, String serial, String sha256) {
-        return reads.find(TABLE, serial).filter(it -> it.sha256().equals(sha256)).isPresent();
+        return reads.find(TABLE, serial)
+                .filter(it -> it.sha256().equals(sha256) || it.sha256().isEmpty())
+                .isPresent();
     }
 
     /** Records a certificate in the transaction that gives it out. */

@@ -3,7 +3,6 @@ package io.davit.controller.store;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.davit.common.HostId;
-import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
@@ -74,11 +73,13 @@ public final class Json {
         }
     }
 
-    /** The JSON object in another form. */
-    String change(String text, Consumer<ObjectNode> change) {
-        ObjectNode object = MAPPER.readTree(text).asObject();
-        change.accept(object);
-        return MAPPER.writeValueAsString(object);
+    /**
+     * Parses a JSON object.
+     *
+     * @throws StoreException if the text is not one
+     */
+    public ObjectNode tree(String text, String where) {
+        return read(text, ObjectNode.class, where);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.davit.controller.store;
 
+import io.davit.controller.store.migration.Migration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +12,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,17 +35,19 @@ public final class SqliteStore implements StateStore {
     private final ReentrantLock lock = new ReentrantLock();
     private final Connection connection;
     private final Path file;
+    private final Optional<Path> beforeMigration;
 
-    private SqliteStore(Connection connection, Path file) {
+    private SqliteStore(Connection connection, Path file, Optional<Path> beforeMigration) {
+        this.beforeMigration = beforeMigration;
         this.connection = connection;
         this.file = file;
     }
 
     /**
-     * Opens the store, making the file if it is not there. What an older Davit wrote is brought to
-     * today's format first, all of it or nothing.
+     * Opens the store, and creates the file if it does not exist. A state in an older format is
+     * copied and then migrated; see {@link SqliteFormat}.
      *
-     * @throws StoreException if the file cannot be opened or belongs to a newer Davit
+     * @throws StoreException if the file cannot be opened, or its format is newer or unknown
      */
     public static SqliteStore open(Path file) {
         return open(file, Migration.ALL);
@@ -61,14 +63,13 @@ public final class SqliteStore implements StateStore {
                                 PosixFilePermissions.fromString("rw-------")));
             }
             Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
-            var store = new SqliteStore(connection, file);
             try {
-                store.prepare(migrations);
-            } catch (SQLException | RuntimeException failure) {
+                return new SqliteStore(
+                        connection, file, new SqliteFormat(connection, file, migrations).prepare());
+            } catch (SQLException | IOException | RuntimeException failure) {
                 connection.close();
                 throw failure;
             }
-            return store;
         } catch (SQLException | IOException e) {
             throw new StoreException("cannot open state " + file + ": " + e.getMessage(), e);
         }
@@ -77,7 +78,7 @@ public final class SqliteStore implements StateStore {
     /**
      * Copies a store as of one moment.
      *
-     * @param target must not exist
+     * @param target must be empty or not exist
      * @throws StoreException if it cannot be read or written
      */
     public static void copy(Path file, Path target) {
@@ -94,50 +95,9 @@ public final class SqliteStore implements StateStore {
         }
     }
 
-    private void prepare(List<Migration> migrations) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("PRAGMA busy_timeout = 5000");
-            statement.execute("PRAGMA journal_mode = WAL");
-            statement.execute("PRAGMA synchronous = FULL");
-            connection.setAutoCommit(false);
-            int newest = 1 + migrations.size();
-            int format = userVersion(statement);
-            if (format > newest) {
-                throw new StoreException(
-                        "cannot open state %s: its format is %d, this controller knows %d; use the newer one"
-                                .formatted(file, format, newest));
-            }
-            statement.execute(
-                    "CREATE TABLE IF NOT EXISTS document (key TEXT PRIMARY KEY, revision INTEGER"
-                            + " NOT NULL, content TEXT NOT NULL) WITHOUT ROWID");
-            statement.execute(
-                    "CREATE TABLE IF NOT EXISTS revision (only_row INTEGER PRIMARY KEY CHECK"
-                            + " (only_row = 1), last INTEGER NOT NULL)");
-            statement.execute("INSERT OR IGNORE INTO revision VALUES (1, 0)");
-            for (Migration migration : migrations.subList(Math.max(format - 1, 0), newest - 1)) {
-                migrate(migration);
-            }
-            statement.execute("PRAGMA user_version = " + newest);
-            connection.commit();
-        }
-    }
-
-    private void migrate(Migration migration) throws SQLException {
-        var json = new Json();
-        var changed = new LinkedHashMap<String, Optional<String>>();
-        String prefix = migration.table() + "/";
-        for (Document document : query(LIST, List.of(prefix, DocumentKeys.after(prefix)))) {
-            changed.put(
-                    document.key(),
-                    Optional.of(json.change(document.content(), migration.change())));
-        }
-        write(changed, nextRevision());
-    }
-
-    private static int userVersion(Statement statement) throws SQLException {
-        try (ResultSet row = statement.executeQuery("PRAGMA user_version")) {
-            return row.next() ? row.getInt(1) : 0;
-        }
+    /** Returns the copy of the old state, if opening this store migrated it. */
+    public Optional<Path> beforeMigration() {
+        return beforeMigration;
     }
 
     @Override

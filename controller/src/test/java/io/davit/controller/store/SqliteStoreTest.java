@@ -3,6 +3,7 @@ package io.davit.controller.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.davit.controller.store.migration.Migration;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -12,6 +13,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +73,11 @@ class SqliteStoreTest extends StateStoreContract {
         reopen();
     }
 
+    /** Returns today's migrations, followed by these. */
+    private static List<Migration> after(Migration... more) {
+        return Stream.concat(Migration.ALL.stream(), Stream.of(more)).toList();
+    }
+
     @Test
     void whatAnOlderDavitWroteIsBroughtToTodaysForm() throws Exception {
         store().commit(
@@ -80,19 +87,21 @@ class SqliteStoreTest extends StateStoreContract {
                                         "host/a", Optional.of("{\"nick\":\"h1\",\"port\":1}"),
                                         "pool/a", Optional.of("{\"nick\":\"p1\"}"))));
         store().close();
-        var rename = new Migration("host", host -> host.set("name", host.remove("nick")));
-        var add = new Migration("host", host -> host.put("labels", 0));
+        Migration rename =
+                state -> state.update("host", host -> host.set("name", host.remove("nick")));
+        Migration add = state -> state.update("host", host -> host.put("labels", 0));
 
-        try (var once = SqliteStore.open(file(), List.of(rename))) {
+        try (var once = SqliteStore.open(file(), after(rename))) {
             assertThat(once.read("host/a").orElseThrow().content())
                     .isEqualTo("{\"port\":1,\"name\":\"h1\"}");
         }
-        try (var again = SqliteStore.open(file(), List.of(rename, add))) {
+        try (var again = SqliteStore.open(file(), after(rename, add))) {
             assertThat(again.read("host/a").orElseThrow().content())
                     .isEqualTo("{\"port\":1,\"name\":\"h1\",\"labels\":0}");
             assertThat(again.read("pool/a").orElseThrow().content()).contains("nick");
         }
-        assertThatThrownBy(this::open).hasMessageContaining("its format is 3");
+        assertThatThrownBy(this::open)
+                .hasMessageContaining("its format is " + (Migration.ALL.size() + 3));
     }
 
     @Test
@@ -100,15 +109,17 @@ class SqliteStoreTest extends StateStoreContract {
         var written = Optional.of("{\"nick\":\"h1\"}");
         store().commit(new WriteBatch(Map.of(), Map.of("host/a", written)));
         store().close();
-        var rename = new Migration("host", host -> host.set("name", host.remove("nick")));
-        var fail =
-                new Migration(
-                        "host",
-                        host -> {
-                            throw new IllegalStateException("no " + host);
-                        });
+        Migration rename =
+                state -> state.update("host", host -> host.set("name", host.remove("nick")));
+        Migration fail =
+                state ->
+                        state.update(
+                                "host",
+                                host -> {
+                                    throw new IllegalStateException("no " + host);
+                                });
 
-        assertThatThrownBy(() -> SqliteStore.open(file(), List.of(rename, fail)))
+        assertThatThrownBy(() -> SqliteStore.open(file(), after(rename, fail)))
                 .isInstanceOf(IllegalStateException.class);
         reopen();
 

@@ -6,14 +6,15 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import io.davit.common.Digests;
 import io.davit.common.HostId;
+import io.davit.common.Releases;
 import io.davit.common.Secret;
 import io.davit.controller.audit.AuditChain;
 import io.davit.controller.plan.ClusterRecord;
 import io.davit.controller.plan.EtcdState;
 import io.davit.controller.plan.FirstServer;
 import io.davit.controller.plan.Restored;
+import io.davit.controller.store.migration.Migration;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -21,7 +22,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.sql.DriverManager;
 import java.time.Clock;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -34,22 +34,17 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Holds the controller's state to its golden files. {@code stored/TABLE.json} has documents of one
- * table by their ids, as they stand in the state. Where the form of a table changed with format N+1
- * of the state, {@code TABLE.N.json} has them as they were before.
+ * Checks the controller's state against its examples. {@code stored/TABLE.json} has documents of
+ * one table by id, in today's format. Each release has such a folder too.
  */
 class StoredStateTest {
 
     private static final Path GOLDEN = Path.of("src/test/resources/stored");
-
-    /**
-     * {@code TABLE ID SHA-256} of the documents that the last release could have stored. A release
-     * writes it anew: {@code mvn -pl controller test -Ddavit.write-released=true}.
-     */
-    private static final Path RELEASED = Path.of("src/test/resources/released-state.txt");
 
     private static final int NEWEST = 1 + Migration.ALL.size();
 
@@ -83,14 +78,9 @@ class StoredStateTest {
         }
     }
 
-    /** The documents of a table as this format of the state had them, by id. */
-    private static Map<String, String> documents(String table, int format) throws Exception {
-        Path file =
-                Stream.iterate(format, it -> it < NEWEST, it -> it + 1)
-                        .map(it -> GOLDEN.resolve(table + "." + it + ".json"))
-                        .filter(Files::exists)
-                        .findFirst()
-                        .orElse(GOLDEN.resolve(table + ".json"));
+    /** Returns the examples of a table, by id. */
+    private static Map<String, String> documents(String table) throws Exception {
+        Path file = GOLDEN.resolve(table + ".json");
         var found = new LinkedHashMap<String, String>();
         JsonMapper.shared()
                 .readTree(Files.readString(file))
@@ -110,35 +100,10 @@ class StoredStateTest {
         }
     }
 
-    /**
-     * Whoever changes a form cannot change its golden file with it: yesterday's stays beside it.
-     */
-    @Test
-    void whatAReleaseStoredStandsHereAsItWas() throws Exception {
-        if (Boolean.getBoolean("davit.write-released")) {
-            var lines = new TreeSet<String>();
-            for (String table : tables.keySet()) {
-                documents(table, NEWEST).forEach((id, text) -> lines.add(line(table, id, text)));
-            }
-            Files.write(RELEASED, lines);
-        }
-        var here = new TreeSet<String>();
-        for (String table : tables.keySet()) {
-            for (int format = 1; format <= NEWEST; format++) {
-                documents(table, format).forEach((id, text) -> here.add(line(table, id, text)));
-            }
-        }
-        assertThat(here).containsAll(Files.readAllLines(RELEASED));
-    }
-
-    private static String line(String table, String id, String text) {
-        return table + " " + id + " " + Digests.sha256Hex(text);
-    }
-
     @Test
     void whatWasStoredIsReadAndWrittenAsItWas() throws Exception {
         for (Table<?> table : tables.values()) {
-            for (var document : documents(table.name(), NEWEST).entrySet()) {
+            for (var document : documents(table.name()).entrySet()) {
                 String key = table.key(document.getKey());
                 assertThat(json.write(json.read(document.getValue(), table.type(), key)))
                         .as(key)
@@ -153,7 +118,7 @@ class StoredStateTest {
         var found = new TreeSet<String>();
         for (Table<?> table : tables.values()) {
             addPiecesOf(table.type(), wanted);
-            for (String text : documents(table.name(), NEWEST).values()) {
+            for (String text : documents(table.name()).values()) {
                 addPieces(json.read(text, table.type(), table.name()), found);
             }
         }
@@ -211,55 +176,39 @@ class StoredStateTest {
         }
     }
 
-    @Test
-    void aStateOfAnyFormatOpens(@TempDir Path directory) throws Exception {
-        for (int format = 1; format <= NEWEST; format++) {
-            Path file = directory.resolve(format + ".db");
-            write(file, format);
-            try (var store = SqliteStore.open(file)) {
-                var records = new Records(store);
-                for (Table<?> table : tables.values()) {
-                    assertThat(records.all(table))
-                            .hasSameSizeAs(documents(table.name(), format).keySet());
-                }
-                assertThat(
-                                new AuditChain(KEY, Clock.systemUTC())
-                                        .check(records, Optional.empty())
-                                        .problem())
-                        .isEmpty();
-                assertThat(
-                                new SealedSecrets(new Sealer("golden", KEY, new SecureRandom()))
-                                        .require(records, "cluster/small/k3s/server-password")
-                                        .reveal())
-                        .isEqualTo("correct horse".getBytes(StandardCharsets.UTF_8));
-            }
+    /** Every table, field, kind and constant that the release could store is in its examples. */
+    @ParameterizedTest
+    @MethodSource(Releases.ALL)
+    void everyDocumentOfAReleaseOpens(String release, @TempDir Path directory) throws Exception {
+        var documents = StateFiles.documents(Releases.file(release, "stored"));
+        int format =
+                Integer.parseInt(Files.readString(Releases.file(release, "state-format")).strip());
+        Path file = StateFiles.write(directory.resolve("state.db"), format, documents);
+
+        try (var store = SqliteStore.open(file)) {
+            var records = new Records(store);
+            assertThat(tables.values().stream().flatMap(table -> records.all(table).stream()))
+                    .hasSameSizeAs(documents.keySet());
         }
     }
 
-    /** As a controller of that time left it. */
-    private void write(Path file, int format) throws Exception {
-        try (var connection = DriverManager.getConnection("jdbc:sqlite:" + file);
-                var statement = connection.createStatement()) {
-            statement.executeUpdate(
-                    """
-                    CREATE TABLE document (key TEXT PRIMARY KEY, revision INTEGER NOT NULL,
-                            content TEXT NOT NULL) WITHOUT ROWID;
-                    CREATE TABLE revision (only_row INTEGER PRIMARY KEY CHECK (only_row = 1),
-                            last INTEGER NOT NULL);
-                    INSERT INTO revision VALUES (1, 1);
-                    PRAGMA user_version = %d;
-                    """
-                            .formatted(format));
-            try (var insert =
-                    connection.prepareStatement("INSERT INTO document VALUES (?, 1, ?)")) {
-                for (String table : tables.keySet()) {
-                    for (var document : documents(table, format).entrySet()) {
-                        insert.setString(1, table + "/" + document.getKey());
-                        insert.setString(2, document.getValue());
-                        insert.executeUpdate();
-                    }
-                }
-            }
+    @Test
+    void theAuditChainAndTheSecretsOfTheExamplesOpen(@TempDir Path directory) throws Exception {
+        Path file =
+                StateFiles.write(
+                        directory.resolve("state.db"), NEWEST, StateFiles.documents(GOLDEN));
+        try (var store = SqliteStore.open(file)) {
+            var records = new Records(store);
+            assertThat(
+                            new AuditChain(KEY, Clock.systemUTC())
+                                    .check(records, Optional.empty())
+                                    .problem())
+                    .isEmpty();
+            assertThat(
+                            new SealedSecrets(new Sealer("golden", KEY, new SecureRandom()))
+                                    .require(records, "cluster/small/k3s/server-password")
+                                    .reveal())
+                    .isEqualTo("correct horse".getBytes(StandardCharsets.UTF_8));
         }
     }
 
@@ -267,8 +216,7 @@ class StoredStateTest {
     void theMarksOfABootstrapMeanWhatTheyMeant() throws Exception {
         var host = new HostId("3f9a01c24be7d0586a1b2c3d4e5f6071");
         var table = Optional.ofNullable(tables.get("cluster")).orElseThrow();
-        String text =
-                Optional.ofNullable(documents("cluster", NEWEST).get("small-1")).orElseThrow();
+        String text = Optional.ofNullable(documents("cluster").get("small-1")).orElseThrow();
         Object stored = json.read(text, table.type(), "small-1");
 
         assertThat(stored)
