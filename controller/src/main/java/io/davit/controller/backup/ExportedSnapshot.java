@@ -1,6 +1,7 @@
 package io.davit.controller.backup;
 
 import io.davit.common.Secret;
+import io.davit.controller.clusterpki.EscrowImport;
 import io.davit.controller.clusterpki.MaterialCopy;
 import io.davit.controller.snapshot.Snapshot;
 import io.davit.controller.store.StoreException;
@@ -70,19 +71,26 @@ public record ExportedSnapshot(Snapshot snapshot, MaterialCopy material) {
         if (manifest.isEmpty() || spec.isEmpty()) {
             throw new IOException("it is no snapshot that Davit has exported");
         }
-        var material = new TreeMap<String, Secret>();
-        files.forEach((name, content) -> {
-            if (name.startsWith(SnapshotExport.MATERIAL)) {
-                material.put(name.substring(SnapshotExport.MATERIAL.length()), content);
-            }
-        });
         try {
+            var material = below(files, SnapshotExport.MATERIAL);
             return new ExportedSnapshot(
                     SnapshotManifest.parse(manifest.get().revealText())
                             .held(spec.get().revealText()),
-                    MaterialCopy.read(material));
+                    material.isEmpty()
+                            ? EscrowImport.read(below(files, "escrow/"))
+                            : MaterialCopy.read(material));
         } catch (StoreException e) {
             throw new IOException("its keys cannot be read: " + e.getMessage(), e);
         }
+    }
+
+    private static Map<String, Secret> below(Map<String, Secret> files, String folder) {
+        var found = new TreeMap<String, Secret>();
+        files.forEach((name, content) -> {
+            if (name.startsWith(folder)) {
+                found.put(name.substring(folder.length()), content);
+            }
+        });
+        return found;
     }
 }

@@ -85,7 +85,7 @@ public record SnapshotManifest(
                         "its format is %d, this Davit knows %d; use the Davit that made it"
                                 .formatted(format, FORMAT));
             }
-            var manifest = json.read(text, SnapshotManifest.class, NAME);
+            var manifest = json.read(withDefaults(json, text), SnapshotManifest.class, NAME);
             if (!Names.isDnsName(manifest.cluster()) || !Names.isLabel(manifest.name())) {
                 throw new IOException("it is of no cluster of Davit's");
             }
@@ -93,6 +93,17 @@ public record SnapshotManifest(
         } catch (StoreException | IllegalArgumentException e) {
             throw new IOException("it is no snapshot of Davit's: " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * Adds the fields that release 6719f907 did not write. It could not rotate the server token.
+     */
+    private static String withDefaults(Json json, String text) {
+        var manifest = json.tree(text, NAME);
+        if (!manifest.has("clusterId")) {
+            manifest.put("clusterId", "").put("serverToken", 1).putObject("joined");
+        }
+        return json.write(manifest);
     }
 
     /**

@@ -92,7 +92,7 @@ public final class Escrow {
     }
 
     /** Below a server's {@code tls}, as k3s looks for it. */
-    private static String tlsPlace(String authority) {
+    static String tlsPlace(String authority) {
         return authority.startsWith("etcd-")
                 ? "etcd/" + authority.substring("etcd-".length())
                 : authority;
