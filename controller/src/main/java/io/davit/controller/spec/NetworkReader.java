@@ -3,6 +3,7 @@ package io.davit.controller.spec;
 import io.davit.common.Cidr;
 import io.davit.common.Names;
 import io.davit.common.Nearest;
+import io.davit.controller.release.K3sVersion;
 import io.davit.controller.spec.ClusterSpec.Network;
 import io.davit.controller.spec.FieldReader.Found;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ final class NetworkReader {
         this.problems = problems;
     }
 
-    Network read(Optional<FieldReader> section) {
+    Network read(Optional<FieldReader> section, Optional<K3sVersion> k3s) {
         if (section.isEmpty()) {
             return DEFAULT;
         }
@@ -41,7 +42,10 @@ final class NetworkReader {
                     "leave flannelBackend out, or write \"cni: flannel\"");
         }
         var clusterCidrs = cidrs(fields.texts("clusterCidrs"), 8, DEFAULT.clusterCidrs());
-        var serviceCidrs = cidrs(fields.texts("serviceCidrs"), 12, DEFAULT.serviceCidrs());
+        // Before 1.34 the API server refuses more than 2^20 Service addresses
+        // (feature gate DisableAllocatorDualWrite).
+        int largest = k3s.filter(it -> !it.atLeast(1, 34)).isPresent() ? 12 : 8;
+        var serviceCidrs = cidrs(fields.texts("serviceCidrs"), largest, DEFAULT.serviceCidrs());
         fields.end();
         return new Network(cni, flannelBackend, clusterCidrs, serviceCidrs);
     }

@@ -105,7 +105,7 @@ public final class SpecReader {
         var snapshots =
                 new SnapshotReader(problems).read(etcd.flatMap(it -> it.section("snapshots")));
         etcd.ifPresent(FieldReader::end);
-        var network = new NetworkReader(problems).read(body.section("network"));
+        var network = new NetworkReader(problems).read(body.section("network"), k3sVersion);
         var endpoint = new EndpointReader(problems).read(body.section("endpoint"));
         var port = loadBalancer(body.section("loadBalancer"), problems);
         var registries = new RegistriesReader(problems).read(body.section("registries"));
