@@ -207,6 +207,19 @@ public final class HostWork {
                 .ifPresent(artifacts::draftWithProgram);
     }
 
+    /**
+     * Like {@link #configuration(SlotPlace, Content, List)}, but keeps a file that an earlier
+     * release wrote for the same spec, so that upgrading Davit restarts nothing. The next real
+     * change writes today's form.
+     */
+    public void configuration(
+            SlotPlace place, Content content, Content earlierForm, List<String> after) {
+        var digests =
+                context.material().digests(host.id(), place.slot(), place.secret(), earlierForm);
+        boolean keep = SlotDifference.of(inventory.slot(place.slot()), place, digests).isEmpty();
+        configuration(place, keep ? earlierForm : content, after);
+    }
+
     /** The file with the agent token, an input of the unit. */
     public void agentToken(SlotPlace place, Content content) {
         causes.put(place.slot(), Rotation.why(context));

@@ -45,6 +45,7 @@ final class RecordLine {
                 json.put("epoch", epoch.number());
                 json.put("operationSequence", epoch.operationSequence());
                 json.put("epochId", epoch.id());
+                json.put("reign", epoch.id()); // for a rollback to release 6719f907
             }
         }
         String text = Json.write(json);
@@ -85,7 +86,7 @@ final class RecordLine {
                     new Epoch(
                             json.path("epoch").asLong(0),
                             json.path("operationSequence").asLong(0),
-                            json.path("epochId").asString(""));
+                            json.path("epochId").asString(json.path("reign").asString("")));
             default -> throw new IllegalArgumentException("unknown phase " + phase);
         };
     }

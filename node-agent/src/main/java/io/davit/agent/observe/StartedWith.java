@@ -71,17 +71,30 @@ public final class StartedWith {
             UnitStatus status,
             ReadOnlyHost host)
             throws IOException {
-        return entry.knows(life(unit, status))
-                ? entry.startedWith()
-                : new StartedWith(profile, unit, entry, status, host).workedOut();
+        var inputs =
+                new TreeMap<>(
+                        entry.knows(life(unit, status))
+                                ? entry.startedWith()
+                                : new StartedWith(profile, unit, entry, status, host).workedOut());
+        for (Unit earlier : unit.earlierVersions()) {
+            inputs.replace(UnitInputs.TEMPLATE, earlier.templateDigest(), unit.templateDigest());
+        }
+        return inputs;
+    }
+
+    private boolean hasKnownUnitFile() throws IOException {
+        for (Unit earlier : unit.earlierVersions()) {
+            if (Observer.unitFileCurrent(earlier, entry.parameters(), host)) {
+                return true;
+            }
+        }
+        return Observer.unitFileCurrent(unit, entry.parameters(), host);
     }
 
     private SortedMap<String, String> workedOut() throws IOException {
         var inputs = new TreeMap<>(UnitInputs.atStart(profile, unit, entry.parameters(), host));
         boolean sameInvocation = entry.invocation().startsWith(status.invocationId() + "@");
-        boolean sameUnitFile =
-                Observer.unitFileCurrent(unit, entry.parameters(), host)
-                        && stands(unit.path(), status.started());
+        boolean sameUnitFile = hasKnownUnitFile() && stands(unit.path(), status.started());
         for (var input : inputs.entrySet()) {
             String name = input.getKey();
             if (input.getValue().equals(UnitInputs.ABSENT) && profile.optional(name)) {

@@ -34,6 +34,9 @@ public final class UnitInputs {
     /** After a start. */
     private static final Duration UNTIL_RENEWED = Duration.ofMinutes(10);
 
+    /** The input that stands for the text of the unit file. */
+    static final String TEMPLATE = "template";
+
     private UnitInputs() {}
 
     /**
@@ -76,7 +79,7 @@ public final class UnitInputs {
             Profile profile, Unit unit, Map<String, String> parameters, ReadOnlyHost host)
             throws IOException {
         var inputs = new TreeMap<String, String>();
-        inputs.put("template", unit.templateDigest());
+        inputs.put(TEMPLATE, unit.templateDigest());
         for (UnitParameter parameter : unit.parameters()) {
             boolean leftOut = parameter.optional() && !parameters.containsKey(parameter.name());
             if (parameter.restarts() && !leftOut) {

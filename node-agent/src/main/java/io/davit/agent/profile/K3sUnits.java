@@ -145,7 +145,8 @@ final class K3sUnits {
     }
 
     static Unit agent(List<String> inputs) {
-        return unit("k3s-agent", "agent", List.of(RESTORES), inputs, FORGET_SERVERS);
+        return unit("k3s-agent", "agent", List.of(RESTORES), inputs, FORGET_SERVERS)
+                .replacing(TEMPLATE.formatted("agent", ""));
     }
 
     private static Unit unit(

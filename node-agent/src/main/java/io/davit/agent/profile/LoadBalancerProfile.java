@@ -70,6 +70,16 @@ final class LoadBalancerProfile {
             """
                     .formatted(Unit.AT_STOP, KEEPALIVED_CONFIG);
 
+    private static final String KEEPALIVED_OF_6719F907 =
+            """
+            [Unit]
+            StartLimitIntervalSec=0
+
+            [Service]
+            Restart=always
+            RestartSec=2
+            """;
+
     /**
      * Short requests end within these seconds; watches and logs never do, and are not waited for.
      */
@@ -145,9 +155,10 @@ final class LoadBalancerProfile {
                                                 "load-balancer.check-client"))
                                 .telling(new UnseenServers(SOCKET, BACKEND, CONFIG, SERVER_STATE)),
                         Unit.dropIn(
-                                "keepalived",
-                                KEEPALIVED,
-                                List.of("load-balancer.keepalived-config")))
+                                        "keepalived",
+                                        KEEPALIVED,
+                                        List.of("load-balancer.keepalived-config"))
+                                .replacing(KEEPALIVED_OF_6719F907))
                 .actions(
                         state("lb-drain", "drain", "8", Optional.of(SESSIONS_END)),
                         state("lb-ready", "ready", "0", Optional.empty()))

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  *     they differ it is not restarted
  * @param packaged a package of the OS brings the unit, and this is a drop-in of it
  * @param unseenServers what it is told before a reload, if it is HAProxy
+ * @param earlierTemplates texts of earlier releases that differ only in how the service starts or
+ *     stops, so that a service which runs from one of them needs no restart
  */
 public record Unit(
         String name,
@@ -31,7 +33,8 @@ public record Unit(
         List<String> reloaded,
         Guard guard,
         boolean packaged,
-        Optional<UnseenServers> unseenServers) {
+        Optional<UnseenServers> unseenServers,
+        List<String> earlierTemplates) {
 
     /** A line of a template: systemd heeds what follows it without a restart. */
     static final String AT_STOP = "# How it stops\n";
@@ -52,7 +55,17 @@ public record Unit(
             List<UnitParameter> parameters,
             List<String> inputs,
             Guard guard) {
-        this(name, path, template, parameters, inputs, List.of(), guard, false, Optional.empty());
+        this(
+                name,
+                path,
+                template,
+                parameters,
+                inputs,
+                List.of(),
+                guard,
+                false,
+                Optional.empty(),
+                List.of());
     }
 
     /** A drop-in of a package's unit, whose inputs are all read again at a reload. */
@@ -66,7 +79,8 @@ public record Unit(
                 inputs,
                 Guard.NONE,
                 true,
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     /** The same, of HAProxy. */
@@ -80,13 +94,41 @@ public record Unit(
                 reloaded,
                 guard,
                 packaged,
-                Optional.of(unseen));
+                Optional.of(unseen),
+                earlierTemplates);
+    }
+
+    /** Returns this unit with an earlier template; see {@link #earlierTemplates}. */
+    Unit replacing(String earlierTemplate) {
+        return with(
+                template,
+                Stream.concat(earlierTemplates.stream(), Stream.of(earlierTemplate)).toList());
+    }
+
+    /** Returns this unit as each of the earlier templates defined it. */
+    public List<Unit> earlierVersions() {
+        return earlierTemplates.stream().map(text -> with(text, List.of())).toList();
+    }
+
+    private Unit with(String text, List<String> earlier) {
+        return new Unit(
+                name,
+                path,
+                text,
+                parameters,
+                inputs,
+                reloaded,
+                guard,
+                packaged,
+                unseenServers,
+                earlier);
     }
 
     public Unit {
         reloaded = List.copyOf(reloaded);
         parameters = List.copyOf(parameters);
         inputs = List.copyOf(inputs);
+        earlierTemplates = List.copyOf(earlierTemplates);
     }
 
     /** What it brings to a host. */

@@ -308,6 +308,11 @@ final class EnsureServiceKind implements StepKind {
         if (restart) {
             guard.ask(QuorumGuard.Action.RESTART, unit, ensure.getAllowDowntime());
         }
+        var entry = work.host().ledger().units().get(unit.name());
+        if (before.up() && entry != null) {
+            // File times show what it started with only until the unit file is rewritten.
+            service.remember(before, StartedWith.of(profile, unit, entry, before, work.host()));
+        }
         var done = service.write(text, profile.role(), ensure.getParametersMap());
         if (!before.up() || restart) {
             service.start(atStart(inputs), restart);

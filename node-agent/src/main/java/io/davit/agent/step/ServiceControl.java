@@ -67,6 +67,11 @@ final class ServiceControl {
         return done;
     }
 
+    /** Records in the ledger what the running service was started with. */
+    void remember(UnitStatus running, SortedMap<String, String> inputs) throws IOException {
+        entry(roleNow(), old -> old.started(StartedWith.life(unit, running), inputs));
+    }
+
     private void entry(String role, java.util.function.UnaryOperator<Ledger.UnitEntry> change)
             throws IOException {
         work.ledger(ledger -> {

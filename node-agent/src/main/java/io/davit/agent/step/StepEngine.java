@@ -76,6 +76,7 @@ final class StepEngine implements Engine {
      * @param arch "amd64" or "arm64", as in artifacts' names
      */
     static StepEngine start(EngineParts parts, String agentVersion, String arch) {
+        RenamedFiles.move(parts.system().files(), parts.state().ledger());
         var kinds = new StepKinds(parts.system(), parts.catalogue(), arch);
         var engine = new StepEngine(parts, kinds, agentVersion);
         engine.owner.start();

@@ -145,6 +145,9 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                                 host.spec(),
                                 etcd(context, draft),
                                 HostInterface.of(host).map(NetworkInterface::name))),
+                Content.text(
+                        ServerConfig.renderEarlierForm(
+                                keys, context.spec(), host.spec(), etcd(context, draft))),
                 draft.after(Milestone.MEMBERS_JOINED));
         return new Server(
                 host,

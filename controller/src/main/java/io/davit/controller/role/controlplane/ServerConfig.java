@@ -7,6 +7,7 @@ import io.davit.controller.spec.ClusterSpec.HostSpec;
 import io.davit.controller.spec.PassedFlags;
 import io.davit.controller.spec.Role;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,30 @@ final class ServerConfig {
             HostSpec host,
             List<String> etcd,
             Optional<String> flannelInterface) {
-        var config = new LinkedHashMap<String, Object>(spec.serverKeys());
+        return render(keys, spec, host, etcd, flannelInterface, spec.serverKeys());
+    }
+
+    /**
+     * Renders the same settings as release 6719f907 did: without {@code flannel-iface}, with the
+     * agent's keys first, and with the etcd members in the order of the spec.
+     */
+    static String renderEarlierForm(
+            K3sKeys keys, ClusterSpec spec, HostSpec host, List<String> etcd) {
+        var passedThrough = new LinkedHashMap<String, Object>(spec.agent());
+        passedThrough.putAll(spec.serverKeys());
+        List<String> order = spec.hosts().stream().map(HostSpec::address).toList();
+        List<String> members = etcd.stream().sorted(Comparator.comparing(order::indexOf)).toList();
+        return render(keys, spec, host, members, Optional.empty(), passedThrough);
+    }
+
+    private static String render(
+            K3sKeys keys,
+            ClusterSpec spec,
+            HostSpec host,
+            List<String> etcd,
+            Optional<String> flannelInterface,
+            Map<String, Object> passedThrough) {
+        var config = new LinkedHashMap<String, Object>(passedThrough);
         config.put("token-file", "/etc/rancher/k3s/token");
         config.put("agent-token-file", "/etc/rancher/k3s/agent-token");
         config.put("datastore-endpoint", datastore(etcd));

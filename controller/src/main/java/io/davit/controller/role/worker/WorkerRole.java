@@ -41,6 +41,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -124,6 +125,9 @@ public final class WorkerRole implements RolePlanner {
                                 context.spec(),
                                 host.spec(),
                                 HostInterface.of(host).map(NetworkInterface::name))),
+                // Release 6719f907 did not set flannel-iface.
+                Content.text(
+                        WorkerConfig.render(keys, context.spec(), host.spec(), Optional.empty())),
                 List.of());
 
         var service =
