@@ -159,7 +159,10 @@ final class FromWire {
 
     private static RoleInventory.Obstacle obstacle(io.davit.proto.agent.v1.Obstacle found) {
         return new RoleInventory.Obstacle(
-                kind(found.getKind()), found.getWhat(), found.getWhy(), found.getRemedy());
+                kind(FirstReleaseAgents.kind(found)),
+                found.getWhat(),
+                found.getWhy(),
+                found.getRemedy());
     }
 
     private static RoleInventory.Obstacle.Kind kind(ObstacleKind kind) {
@@ -187,7 +190,7 @@ final class FromWire {
                             result.getWouldChange().getDeferredList(),
                             result.getWouldChange().getRestarts());
             case CANNOT_TELL ->
-                    result.getCannotTell().getRefused()
+                    FirstReleaseAgents.isRefused(result.getCannotTell())
                             ? new CheckResult.Refused(step, result.getCannotTell().getWhy())
                             : new CheckResult.CannotTell(
                                     step,
@@ -211,7 +214,7 @@ final class FromWire {
                     new StepOutcome.Blocked(
                             outcome.getBlocked().getWhy(), outcome.getBlocked().getRemedy());
             case FAILED ->
-                    outcome.getFailed().getStale()
+                    FirstReleaseAgents.isStale(outcome.getFailed())
                             ? new StepOutcome.Stale(outcome.getFailed().getWhy())
                             : new StepOutcome.Failed(
                                     outcome.getFailed().getWhy(),

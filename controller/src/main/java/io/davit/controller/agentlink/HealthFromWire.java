@@ -64,6 +64,10 @@ final class HealthFromWire {
                 message.getFailures(),
                 message.getLastError(),
                 ForeignTime.length(message.getLastErrorMs()),
-                ProbeFromWire.details(message.getDetails()));
+                ProbeFromWire.details(
+                        FirstReleaseAgents.details(
+                                message.getProbe(),
+                                message.getDetails(),
+                                message.getTextDetailsMap())));
     }
 }

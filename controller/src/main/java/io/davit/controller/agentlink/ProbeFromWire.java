@@ -34,7 +34,11 @@ final class ProbeFromWire {
                 message.getProbe(),
                 message.getOk(),
                 message.getError(),
-                details(message.getDetails()));
+                details(
+                        FirstReleaseAgents.details(
+                                message.getProbe(),
+                                message.getDetails(),
+                                message.getTextDetailsMap())));
     }
 
     static ProbeDetails details(io.davit.proto.agent.v1.ProbeDetails message) {
