@@ -57,6 +57,7 @@ final class ApplyCommand implements Callable<Integer> {
                         .setForceDrain(removal.forceDrain())
                         .addAllUnreachable(removal.unreachable())
                         .setRotateCredentials(spec.rotateCredentials())
+                        .setRotateAgentToken(spec.rotateAgentToken())
                         .addAllReplace(spec.replace())
                         .setIdempotencyKey(UUID.randomUUID().toString())
                         .build();

@@ -51,7 +51,8 @@ record ClusterChange(
     }
 
     /** Follows the operation, or says why there is none; the exit code. */
-    int show(ChangeResponse answer) {
+    int show(ChangeResponse received) {
+        ChangeResponse answer = withDeprecatedFields(received);
         return switch (answer.getAnswerCase()) {
             case OPERATION_ID -> start.follow(answer.getOperationId(), answer, controller, out);
             case NOTHING_TO_DO -> {
@@ -77,6 +78,17 @@ record ClusterChange(
                     failed(answer, PlanText.problems(answer.getInvalid().getProblemsList()));
             case ANSWER_NOT_SET -> throw new IllegalStateException("the controller did not answer");
         };
+    }
+
+    /** Adds the fields that scripts for release 6719f907 read from the JSON output. */
+    static ChangeResponse withDeprecatedFields(ChangeResponse answer) {
+        var both = answer.toBuilder().addAllProblems(answer.getInvalid().getProblemsList());
+        if (answer.hasNothingToDo()) {
+            both.setPlan(answer.getNothingToDo());
+        } else if (answer.hasNeedsApproval()) {
+            both.setPlan(answer.getNeedsApproval());
+        }
+        return both.build();
     }
 
     private int failed(ChangeResponse answer, String text) {

@@ -5,7 +5,6 @@ import com.google.protobuf.util.Durations;
 import io.davit.cli.client.CliException;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.kubeconfig.Access;
-import io.davit.cli.kubeconfig.ClientKey;
 import io.davit.cli.kubeconfig.EndpointCheck;
 import io.davit.cli.kubeconfig.KubeconfigFile;
 import io.davit.cli.kubeconfig.KubeconfigFile.Content;
@@ -18,6 +17,7 @@ import io.davit.cli.view.SafeText;
 import io.davit.common.Csr;
 import io.davit.common.Keys;
 import io.davit.common.Pem;
+import io.davit.controller.clusterpki.Kubeconfig;
 import io.davit.controller.disk.OpenFolder.LinkRefusedException;
 import io.davit.proto.operator.v1.KubeconfigRequest;
 import io.davit.proto.operator.v1.KubeconfigResponse;
@@ -162,7 +162,7 @@ final class KubeconfigCommand implements Callable<Integer> {
                 ControllerCall.controller(connection -> connection.clusters().kubeconfig(request));
         return answer.toBuilder()
                 .setKubeconfigYaml(
-                        ClientKey.addTo(
+                        Kubeconfig.withKey(
                                 answer.getKubeconfigYaml(), Pem.ofPrivateKey(pair.getPrivate())))
                 .build();
     }

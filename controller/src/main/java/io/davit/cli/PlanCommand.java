@@ -38,6 +38,7 @@ final class PlanCommand implements Callable<Integer> {
                         .setForceDrain(removal.forceDrain())
                         .addAllUnreachable(removal.unreachable())
                         .setRotateCredentials(spec.rotateCredentials())
+                        .setRotateAgentToken(spec.rotateAgentToken())
                         .addAllReplace(spec.replace())
                         .build();
         PlanResponse answer =

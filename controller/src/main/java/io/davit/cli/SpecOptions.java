@@ -21,6 +21,13 @@ final class SpecOptions {
     private boolean rotateCredentials;
 
     @Option(
+            names = "--rotate-agent-token",
+            description =
+                    "Rotate only the token that workers join with. Servers and workers restart, one"
+                            + " server at a time; etcd does not.")
+    private boolean rotateAgentToken;
+
+    @Option(
             names = "--replace",
             paramLabel = "NAME",
             description =
@@ -41,6 +48,10 @@ final class SpecOptions {
 
     List<String> replace() {
         return List.copyOf(replace);
+    }
+
+    boolean rotateAgentToken() {
+        return rotateAgentToken;
     }
 
     boolean rotateCredentials() {

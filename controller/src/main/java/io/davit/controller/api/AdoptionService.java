@@ -125,6 +125,7 @@ public final class AdoptionService extends AdoptionGrpc.AdoptionImplBase {
                                         .setHostId(agent.host().value())
                                         .setLastSeen(Answers.timestamp(agent.lastSeen()))
                                         .setWhy(agent.why())));
+        answer.addAllStrangers(answer.getUnknownAgentsList());
         for (AcceptedCluster cluster : clusters.all()) {
             String name = cluster.spec().cluster().name();
             try {

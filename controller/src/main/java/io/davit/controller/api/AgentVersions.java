@@ -73,6 +73,7 @@ public final class AgentVersions {
                             .setBuild(agent.map(RunningAgent::build).orElse(""))
                             .setArch(agent.map(RunningAgent::arch).orElse(""))
                             .setState(state.text)
+                            .setStanding(state.text)
                             .setRemedy(remedy(state, agent)));
         }
         packages.all().forEach(each -> answer.addPackages(UpgradeMessages.of(each)));

@@ -1,8 +1,10 @@
 package io.davit.controller.api;
 
 import io.davit.common.Csr;
+import io.davit.common.Keys;
 import io.davit.common.Names;
 import io.davit.common.Nearest;
+import io.davit.common.Pem;
 import io.davit.controller.access.AccessLevel;
 import io.davit.controller.access.Answers;
 import io.davit.controller.access.Peer;
@@ -16,6 +18,7 @@ import io.davit.controller.clusterpki.KubernetesUser;
 import io.davit.controller.execute.ClusterStore.AcceptedCluster;
 import io.davit.controller.plan.AgentWork.Disposal;
 import io.davit.controller.plan.Approval;
+import io.davit.controller.plan.CredentialRotation;
 import io.davit.controller.role.Endpoint;
 import io.davit.controller.status.ClusterObserver;
 import io.davit.proto.operator.v1.ApplyRequest;
@@ -34,7 +37,9 @@ import io.davit.proto.operator.v1.StatusRequest;
 import io.davit.proto.operator.v1.StatusResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.security.KeyPair;
 import java.security.PublicKey;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -92,7 +97,9 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                                             names(request.getUnreachableList()),
                                             Optional.empty()),
                                     Set.of(),
-                                    request.getRotateCredentials(),
+                                    CredentialRotation.of(
+                                            request.getRotateCredentials(),
+                                            request.getRotateAgentToken()),
                                     names(request.getReplaceList()),
                                     "",
                                     "");
@@ -130,7 +137,9 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                                         names(request.getUnreachableList()),
                                         Optional.empty()),
                                 Set.copyOf(request.getRemovalsList()),
-                                request.getRotateCredentials(),
+                                CredentialRotation.of(
+                                        request.getRotateCredentials(),
+                                        request.getRotateAgentToken()),
                                 names(request.getReplaceList()),
                                 request.getPlanDigest(),
                                 requestKey(request.getIdempotencyKey())));
@@ -295,8 +304,18 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                     var cluster = require(request.getCluster());
                     var name = cluster.spec().cluster().name();
                     var user = user(peer, request);
+                    // Clients of release 6719f907 send no CSR and expect the key in the answer.
+                    Optional<KeyPair> generated =
+                            request.getCsr().isEmpty()
+                                    ? Optional.of(Keys.newP256(new SecureRandom()))
+                                    : Optional.empty();
                     PublicKey key =
-                            Answers.valid(() -> Csr.verifiedKey(request.getCsr().toByteArray()));
+                            generated
+                                    .map(KeyPair::getPublic)
+                                    .orElseGet(() ->
+                                            Answers.valid(() ->
+                                                    Csr.verifiedKey(
+                                                            request.getCsr().toByteArray())));
                     var access =
                             certificates
                                     .issue(
@@ -311,13 +330,20 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                                                     "cannot make a kubeconfig: cluster "
                                                             + name
                                                             + " has no CA yet; apply it first"));
+                    String yaml =
+                            Kubeconfig.of(
+                                    name,
+                                    Endpoint.of(cluster.spec().cluster()).url(),
+                                    access.serverCaPem(),
+                                    access.certificatePem());
                     return KubeconfigResponse.newBuilder()
                             .setKubeconfigYaml(
-                                    Kubeconfig.of(
-                                            name,
-                                            Endpoint.of(cluster.spec().cluster()).url(),
-                                            access.serverCaPem(),
-                                            access.certificatePem()))
+                                    generated
+                                            .map(it ->
+                                                    Kubeconfig.withKey(
+                                                            yaml,
+                                                            Pem.ofPrivateKey(it.getPrivate())))
+                                            .orElse(yaml))
                             .setCommonName(user.name())
                             .setNotAfter(Answers.timestamp(access.notAfter()))
                             .build();

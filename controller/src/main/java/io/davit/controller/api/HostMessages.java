@@ -76,6 +76,7 @@ final class HostMessages {
                         .setRole(role.role().text())
                         .setOk(role.ok())
                         .setState(role.state().text())
+                        .setStanding(role.state().text())
                         .setDetail(role.text());
         if (report.isEmpty()) {
             return message.build();
@@ -95,14 +96,16 @@ final class HostMessages {
     }
 
     private static ProbeStatus probe(WatchedProbe probe, Instant reportedAt) {
+        String state =
+                switch (probe.state()) {
+                    case OK -> "ok";
+                    case FAILED -> "failed";
+                    case UNKNOWN -> "unknown";
+                };
         return ProbeStatus.newBuilder()
                 .setProbe(probe.name())
-                .setState(
-                        switch (probe.state()) {
-                            case OK -> "ok";
-                            case FAILED -> "failed";
-                            case UNKNOWN -> "unknown";
-                        })
+                .setState(state)
+                .setStanding(state)
                 .setSince(Answers.timestamp(reportedAt.minus(probe.since())))
                 .setLastError(probe.lastError())
                 .putAllDetails(ProbeText.of(probe.details()))

@@ -45,6 +45,7 @@ public final class StatusMessages {
                                 condition.problems().stream()
                                         .map(StatusMessages::finding)
                                         .toList());
+        message.getFindingsList().forEach(finding -> message.addProblems(finding.getError()));
         spec.endpoint()
                 .virtualIp()
                 .ifPresent(address ->

@@ -249,9 +249,10 @@ public final class ClusterLifecycle {
             throws AnsweredException, InterruptedException {
         return switch (request) {
             // With the version that counts now: a plan that is made again later wants the same one.
-            case Request.Apply apply when apply.rotateCredentials() ->
-                    apply.approval().with(planner.versionsAfter(wanted.record(), wanted.name()));
-            case Request.Apply apply -> withOwedRotation(apply.approval(), wanted);
+            case Request.Apply apply -> {
+                var asked = planner.versionsAfter(apply.rotation(), wanted.record(), wanted.name());
+                yield withOwedRotation(apply.approval().with(asked), wanted);
+            }
             case Request.TakeDown down -> Approval.toTakeDown(down.data(), down.unreachable());
             case Request.RemoveHosts remove ->
                     Approval.toRemove(
@@ -290,8 +291,8 @@ public final class ClusterLifecycle {
      * Where somebody is away it stays owed: nobody could leave it out, and it would stop all else.
      */
     private Approval withOwedRotation(Approval asked, Wanted wanted) throws InterruptedException {
-        var owed = clusters.owedVersions(wanted.record());
-        if (owed.equals(LeastVersions.ANY)) {
+        var owed = clusters.owedVersions(wanted.record()).atLeast(asked.leastVersions());
+        if (owed.equals(asked.leastVersions())) {
             return asked;
         }
         var plan =
@@ -310,8 +311,8 @@ public final class ClusterLifecycle {
                                     .map(FieldChange::path)
                                     .collect(Collectors.joining(", ")));
         }
-        if (approval.leastVersions().equals(LeastVersions.ANY)
-                && !clusters.owedVersions(wanted.record()).equals(LeastVersions.ANY)) {
+        LeastVersions approved = approval.leastVersions();
+        if (!clusters.owedVersions(wanted.record()).atLeast(approved).equals(approved)) {
             warnings.add(
                     "an evicted machine still knows the cluster's credentials: the first apply"
                             + " changes them that finds all servers and members");

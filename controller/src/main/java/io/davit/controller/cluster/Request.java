@@ -3,6 +3,7 @@ package io.davit.controller.cluster;
 import io.davit.common.HostId;
 import io.davit.controller.plan.AgentWork.Disposal;
 import io.davit.controller.plan.Approval;
+import io.davit.controller.plan.CredentialRotation;
 import io.davit.controller.release.Versions;
 import java.util.Map;
 import java.util.Optional;
@@ -18,7 +19,7 @@ public sealed interface Request {
      * The cluster is to be as this file says.
      *
      * @param approval beyond the spec
-     * @param rotateCredentials hosts get other tokens and authorities of the cluster than they have
+     * @param rotation the credentials to rotate
      * @param replaced names of hosts whose machines are gone for good, and whose places others take
      * @param planDigest the plan that a person saw; empty accepts today's
      * @param requestKey a repeated request with the same key starts nothing twice; empty for none
@@ -27,7 +28,7 @@ public sealed interface Request {
             byte[] yaml,
             Approval approval,
             Set<String> removals,
-            boolean rotateCredentials,
+            CredentialRotation rotation,
             Set<String> replaced,
             String planDigest,
             String requestKey)

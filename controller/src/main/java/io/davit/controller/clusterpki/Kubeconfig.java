@@ -1,7 +1,9 @@
 package io.davit.controller.clusterpki;
 
+import io.davit.common.Secret;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.regex.Pattern;
 
 /**
  * A kubeconfig with a client certificate of the cluster's own client CA (such a certificate with
@@ -9,6 +11,9 @@ import java.util.Base64;
  * Context, cluster and user are named after the cluster.
  */
 public final class Kubeconfig {
+
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("(?m)^( *)client-certificate-data: .*$");
 
     private Kubeconfig() {}
 
@@ -40,6 +45,13 @@ public final class Kubeconfig {
         current-context: "%1$s"
         """
                 .formatted(cluster, server, base64(serverCaPem), base64(certificatePem));
+    }
+
+    /** Returns the kubeconfig with the private key of its client certificate. */
+    public static String withKey(String kubeconfigYaml, Secret keyPem) {
+        return CERTIFICATE
+                .matcher(kubeconfigYaml)
+                .replaceFirst("$0\n$1client-key-data: " + base64(keyPem.revealText()));
     }
 
     private static String base64(String text) {

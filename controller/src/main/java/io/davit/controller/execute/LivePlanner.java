@@ -12,6 +12,7 @@ import io.davit.controller.plan.Approval;
 import io.davit.controller.plan.Bindings;
 import io.davit.controller.plan.Catalog;
 import io.davit.controller.plan.ClusterRecord;
+import io.davit.controller.plan.CredentialRotation;
 import io.davit.controller.plan.FirstServer;
 import io.davit.controller.plan.LeastVersions;
 import io.davit.controller.plan.Plan;
@@ -252,9 +253,15 @@ public final class LivePlanner {
                         approval));
     }
 
-    /** Of other credentials than a cluster has now. */
-    public LeastVersions versionsAfter(ClusterRecord record, String cluster) {
-        return LeastVersions.after(material.material(cluster), record);
+    /** Returns the versions that the cluster's credentials have after this rotation. */
+    public LeastVersions versionsAfter(
+            CredentialRotation rotation, ClusterRecord record, String cluster) {
+        var all = LeastVersions.after(material.material(cluster), record);
+        return switch (rotation) {
+            case NONE -> LeastVersions.ANY;
+            case AGENT_TOKEN -> new LeastVersions(all.agentToken(), 0);
+            case ALL -> all;
+        };
     }
 
     private ObservedCluster observeInTurn(Bindings bindings) throws InterruptedException {

@@ -19,4 +19,11 @@ public record LeastVersions(int agentToken, int serverCredentials) {
                         material.serverCredentials().version() + 1)
                 : ANY;
     }
+
+    /** Returns the higher of both versions of each credential. */
+    public LeastVersions atLeast(LeastVersions other) {
+        return new LeastVersions(
+                Math.max(agentToken, other.agentToken),
+                Math.max(serverCredentials, other.serverCredentials));
+    }
 }

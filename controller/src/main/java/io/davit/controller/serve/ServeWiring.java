@@ -3,6 +3,7 @@ package io.davit.controller.serve;
 import io.davit.controller.access.AccessTable;
 import io.davit.controller.access.Gate;
 import io.davit.controller.access.PeerClass;
+import io.davit.controller.access.UnknownFieldCheck;
 import io.davit.controller.agentlink.AgentGatewayService;
 import io.davit.controller.agentlink.MessageLimit;
 import io.davit.controller.agentlink.SessionTiming;
@@ -367,6 +368,8 @@ public final class ServeWiring implements AutoCloseable {
                         base.restored().map(RestoredMark::why)));
         if (peers == PeerClass.AGENT || peers == PeerClass.ENROLLING) {
             interceptors.add(new MessageLimit());
+        } else {
+            interceptors.add(new UnknownFieldCheck());
         }
         interceptors.addAll(afterGate);
         return new GrpcListener.Offer(definitions, interceptors, filter);

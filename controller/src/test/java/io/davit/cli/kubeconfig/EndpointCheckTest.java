@@ -85,7 +85,7 @@ class EndpointCheckTest {
             throws Exception {
         KeyPair pair = Keys.newP256(new SecureRandom());
         String kubeconfig =
-                ClientKey.addTo(
+                Kubeconfig.withKey(
                         Kubeconfig.of(
                                 "prod",
                                 url,

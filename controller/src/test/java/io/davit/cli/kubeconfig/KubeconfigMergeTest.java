@@ -57,7 +57,7 @@ class KubeconfigMergeTest {
             """;
 
     private static String added(String name, String server) {
-        return ClientKey.addTo(Kubeconfig.of(name, server, "CA", "CERT"), Secret.ofText("KEY"));
+        return Kubeconfig.withKey(Kubeconfig.of(name, server, "CA", "CERT"), Secret.ofText("KEY"));
     }
 
     @Test

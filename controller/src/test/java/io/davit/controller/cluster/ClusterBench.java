@@ -27,6 +27,7 @@ import io.davit.controller.execute.RunningSteps;
 import io.davit.controller.health.EventLog;
 import io.davit.controller.pki.ControllerPki;
 import io.davit.controller.plan.Approval;
+import io.davit.controller.plan.CredentialRotation;
 import io.davit.controller.preflight.Preflight;
 import io.davit.controller.simulate.SimulatedFleet;
 import io.davit.controller.snapshot.SnapshotSource;
@@ -250,7 +251,7 @@ public final class ClusterBench implements AutoCloseable {
                 yaml.getBytes(StandardCharsets.UTF_8),
                 Approval.of(false),
                 Set.of(),
-                false,
+                CredentialRotation.NONE,
                 Set.of(),
                 digest,
                 "");

@@ -16,6 +16,7 @@ import io.davit.controller.health.ProbeDetails.RequestedApi;
 import io.davit.controller.plan.AgentWork.Disposal;
 import io.davit.controller.plan.Approval;
 import io.davit.controller.plan.Blocker;
+import io.davit.controller.plan.CredentialRotation;
 import io.davit.controller.plan.Plan;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -49,7 +50,7 @@ class ClusterLifecycleTest {
                 yaml.getBytes(StandardCharsets.UTF_8),
                 Approval.of(false),
                 removals,
-                false,
+                CredentialRotation.NONE,
                 Set.of(),
                 digest,
                 key);
@@ -114,7 +115,7 @@ class ClusterLifecycleTest {
                                         next.yaml(),
                                         Approval.of(true),
                                         Set.of(),
-                                        false,
+                                        CredentialRotation.NONE,
                                         Set.of(),
                                         "",
                                         ""));
@@ -276,7 +277,7 @@ class ClusterLifecycleTest {
                         Specs.SMALL.getBytes(StandardCharsets.UTF_8),
                         Approval.of(true),
                         Set.of(),
-                        false,
+                        CredentialRotation.NONE,
                         Set.of(),
                         planDigest,
                         ""));

@@ -19,6 +19,7 @@ import io.davit.controller.enroll.Retirement;
 import io.davit.controller.execute.OperationState;
 import io.davit.controller.plan.Approval;
 import io.davit.controller.plan.Blocker;
+import io.davit.controller.plan.CredentialRotation;
 import io.davit.controller.plan.Step;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -76,7 +77,7 @@ class ReplacementTest {
                 spec.getBytes(StandardCharsets.UTF_8),
                 Approval.of(false),
                 removals,
-                false,
+                CredentialRotation.NONE,
                 names,
                 "",
                 "");
@@ -230,7 +231,7 @@ class ReplacementTest {
                         moved.getBytes(StandardCharsets.UTF_8),
                         Approval.of(true), // servers restart where etcd is elsewhere
                         ids(lost),
-                        false,
+                        CredentialRotation.NONE,
                         Set.of(name),
                         "",
                         "");

@@ -14,6 +14,7 @@ import io.davit.controller.observe.NodeState;
 import io.davit.controller.plan.AgentToken;
 import io.davit.controller.plan.Approval;
 import io.davit.controller.plan.Blocker;
+import io.davit.controller.plan.CredentialRotation;
 import io.davit.controller.plan.Plan;
 import io.davit.controller.plan.Planner;
 import io.davit.controller.plan.ServerCredentials;
@@ -225,7 +226,7 @@ class RestoreSnapshotTest {
                         next.getBytes(StandardCharsets.UTF_8),
                         new Approval(true, false, Set.of(), Optional.empty()),
                         Set.of(),
-                        false,
+                        CredentialRotation.NONE,
                         Set.of(),
                         "",
                         "");

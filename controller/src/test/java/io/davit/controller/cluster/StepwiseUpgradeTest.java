@@ -11,6 +11,7 @@ import io.davit.controller.cluster.ClusterLifecycle.Started;
 import io.davit.controller.execute.OperationRecord;
 import io.davit.controller.execute.OperationState;
 import io.davit.controller.plan.Approval;
+import io.davit.controller.plan.CredentialRotation;
 import io.davit.controller.spec.Problem;
 import io.davit.controller.spec.ValidSpec;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +55,7 @@ class StepwiseUpgradeTest {
                         yaml.getBytes(StandardCharsets.UTF_8),
                         Approval.of(true),
                         Set.of(),
-                        false,
+                        CredentialRotation.NONE,
                         Set.of(),
                         "",
                         ""));

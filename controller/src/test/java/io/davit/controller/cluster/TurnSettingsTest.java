@@ -15,6 +15,7 @@ import io.davit.controller.execute.WayBack;
 import io.davit.controller.health.ProbeDetails.HeldPod;
 import io.davit.controller.observe.NodeState;
 import io.davit.controller.plan.Approval;
+import io.davit.controller.plan.CredentialRotation;
 import io.davit.controller.release.EtcdVersion;
 import io.davit.controller.release.Versions;
 import io.davit.controller.spec.ValidSpec;
@@ -71,7 +72,7 @@ class TurnSettingsTest {
                 yaml.getBytes(StandardCharsets.UTF_8),
                 Approval.of(true),
                 Set.of(),
-                false,
+                CredentialRotation.NONE,
                 Set.of(),
                 digest,
                 "");

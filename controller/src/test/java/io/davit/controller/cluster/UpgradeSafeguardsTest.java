@@ -14,6 +14,7 @@ import io.davit.controller.execute.WayBack;
 import io.davit.controller.health.ProbeDetails.HeldPod;
 import io.davit.controller.observe.NodeState;
 import io.davit.controller.plan.Approval;
+import io.davit.controller.plan.CredentialRotation;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ class UpgradeSafeguardsTest {
                         yaml.getBytes(StandardCharsets.UTF_8),
                         Approval.of(true),
                         Set.of(),
-                        false,
+                        CredentialRotation.NONE,
                         Set.of(),
                         digest,
                         ""));

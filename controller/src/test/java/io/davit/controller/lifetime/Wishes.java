@@ -2,6 +2,7 @@ package io.davit.controller.lifetime;
 
 import io.davit.controller.cluster.Request;
 import io.davit.controller.plan.Approval;
+import io.davit.controller.plan.CredentialRotation;
 import io.davit.controller.plan.Plan;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -36,7 +37,7 @@ final class Wishes {
                 file.getBytes(StandardCharsets.UTF_8),
                 new Approval(allowDowntime, false, unreachable, Optional.empty()),
                 removals,
-                rotateCredentials,
+                CredentialRotation.of(rotateCredentials, false),
                 replaced,
                 digest,
                 "");
