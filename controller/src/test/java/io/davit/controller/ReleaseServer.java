@@ -22,6 +22,7 @@ public final class ReleaseServer implements AutoCloseable {
     private final Map<String, String> links = new ConcurrentHashMap<>();
     private final List<String> requests = Collections.synchronizedList(new ArrayList<>());
     private volatile boolean broken;
+    private volatile Map<String, String> rateLimit = Map.of();
 
     public ReleaseServer() throws IOException {
         server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
@@ -34,6 +35,11 @@ public final class ReleaseServer implements AutoCloseable {
         String path = exchange.getRequestURI().toString().replace("?per_page=100", "");
         requests.add(path);
         try (exchange) {
+            if (!rateLimit.isEmpty()) {
+                rateLimit.forEach(exchange.getResponseHeaders()::set);
+                exchange.sendResponseHeaders(403, -1);
+                return;
+            }
             String body = bodies.get(path);
             if (broken || body == null) {
                 exchange.sendResponseHeaders(broken ? 503 : 404, -1);
@@ -51,6 +57,16 @@ public final class ReleaseServer implements AutoCloseable {
 
     public String base() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    /** Returns the base URL of the release files. */
+    public String files() {
+        return base() + "/files";
+    }
+
+    /** Answers every request with 403 and these headers, until they are empty again. */
+    public void rateLimit(Map<String, String> headers) {
+        rateLimit = headers;
     }
 
     public String channels() {

@@ -1,5 +1,6 @@
 package io.davit.controller.artifact;
 
+import io.davit.controller.internet.RateLimitedException;
 import io.davit.common.AtomicFiles;
 import io.davit.common.Digests;
 import io.davit.controller.disk.Room;
@@ -42,6 +43,7 @@ public final class ArtifactStore implements ArtifactStaging {
     private static final String INCOMING = "incoming-";
 
     private static final int ATTEMPTS = 5;
+    private static final Duration LONGEST_RATE_LIMIT_WAIT = Duration.ofMinutes(1);
     private static final long SPARE_BYTES = 256L << 20;
 
     private final Path directory;
@@ -236,6 +238,7 @@ public final class ArtifactStore implements ArtifactStaging {
     private void bring(ArtifactFile file, Path part) throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             String why;
+            long leastMillis = 0;
             try {
                 if (Files.exists(part) && Files.size(part) >= file.sizeBytes()) {
                     return;
@@ -250,6 +253,12 @@ public final class ArtifactStore implements ArtifactStaging {
                                         releases.place(file), Files.size(part), file.sizeBytes());
             } catch (ReleaseSource.NotPublishedException e) {
                 throw e;
+            } catch (RateLimitedException e) {
+                if (e.delay().compareTo(LONGEST_RATE_LIMIT_WAIT) > 0) {
+                    throw e;
+                }
+                leastMillis = e.delay().toMillis();
+                why = String.valueOf(e.getMessage());
             } catch (IOException e) {
                 why = String.valueOf(e.getMessage());
             }
@@ -258,7 +267,7 @@ public final class ArtifactStore implements ArtifactStaging {
             }
             LOG.warn("fetching {}: {}; attempt {}", file.fileName(), why, attempt + 1);
             long most = firstPause.toMillis() << (attempt - 1);
-            Thread.sleep(ThreadLocalRandom.current().nextLong(most / 2, most + 1));
+            Thread.sleep(leastMillis + ThreadLocalRandom.current().nextLong(most / 2, most + 1));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.davit.controller.artifact;
 
+import io.davit.controller.internet.RateLimitedException;
+import io.davit.controller.internet.TlsFailure;
 import io.davit.controller.internet.InternetClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,7 +69,8 @@ final class HttpSource implements ReleaseSource {
         } catch (HttpTimeoutException e) {
             throw new IOException(place(version, file) + ": no answer in time", e);
         } catch (IOException e) { // of a proxy: "Tunnel failed, got: 407"
-            throw new IOException(place(version, file) + ": " + e.getMessage(), e);
+            String why = client.tlsFailure(e).map(TlsFailure::message).orElseGet(e::getMessage);
+            throw new IOException(place(version, file) + ": " + why, e);
         }
     }
 
@@ -107,6 +110,7 @@ final class HttpSource implements ReleaseSource {
         if (head.statusCode() == 200 && length.isPresent()) {
             return length.getAsLong();
         }
+        RateLimitedException.check(place(version, file), head);
         if (head.statusCode() == 404) {
             requireOk(head, place(version, file));
         }
@@ -199,6 +203,7 @@ final class HttpSource implements ReleaseSource {
     }
 
     private static void requireOk(HttpResponse<?> response, String place) throws IOException {
+        RateLimitedException.check(place, response);
         int code = response.statusCode();
         if (code == 404 || code == 410) {
             throw new NotPublishedException(place + " answered " + code);

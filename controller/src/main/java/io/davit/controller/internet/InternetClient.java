@@ -1,16 +1,12 @@
 package io.davit.controller.internet;
 
-import io.davit.common.JavaTls;
-import io.davit.common.Pem;
+import java.util.function.Supplier;
 import java.io.IOException;
 import java.net.http.HttpClient;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +14,17 @@ import org.jspecify.annotations.Nullable;
  * site. It goes through the proxy that the usual variables name. That one gets its password on the
  * way to an https address only where Java was started with an empty {@code
  * jdk.http.auth.tunneling.disabledSchemes}, as {@code bin/davit} does.
+ *
+ * <p>It trusts the operating system's CA bundle, like curl and K3s, and reads the bundle again when
+ * it changes. The Java runtime's own CAs apply only on a machine without a bundle.
  */
 public final class InternetClient {
 
     private final Duration connect;
     private final Map<String, String> environment;
-    private final Optional<Path> authorities;
+    private final Supplier<Optional<CaBundle>> trusted;
+    private final HttpClient.Redirect redirects;
+    private String bundleVersion = "";
     private @Nullable HttpClient client;
 
     /**
@@ -36,59 +37,75 @@ public final class InternetClient {
     }
 
     InternetClient(Duration connect, Map<String, String> environment) {
-        this(connect, environment, Optional.empty());
+        this(connect, environment, systemBundle(environment), HttpClient.Redirect.NORMAL);
     }
 
     private InternetClient(
-            Duration connect, Map<String, String> environment, Optional<Path> authorities) {
+            Duration connect,
+            Map<String, String> environment,
+            Supplier<Optional<CaBundle>> trusted,
+            HttpClient.Redirect redirects) {
         this.connect = connect;
         this.environment = environment;
-        this.authorities = authorities;
+        this.trusted = trusted;
+        this.redirects = redirects;
     }
 
     /**
-     * One for a place whose certificate is signed by an authority of the site's own, and nobody
-     * else.
+     * Returns a client that follows no redirect, because a request's signature covers its address.
      *
-     * @param authorities their certificates, PEM
+     * @param caFile PEM certificates to trust instead of the operating system's bundle
      */
-    public static InternetClient trusting(Duration connect, Path authorities) {
-        return new InternetClient(connect, System.getenv(), Optional.of(authorities));
+    public static InternetClient forSignedRequests(Duration connect, Optional<Path> caFile) {
+        var own = caFile.map(file -> new CaBundle(file, "add the CA to that file"));
+        return new InternetClient(
+                connect,
+                System.getenv(),
+                () -> own.or(systemBundle(System.getenv())),
+                HttpClient.Redirect.NEVER);
+    }
+
+    private static Supplier<Optional<CaBundle>> systemBundle(Map<String, String> environment) {
+        return () -> CaBundle.ofSystem(environment, CaBundle.SYSTEM_FILES);
     }
 
     /**
-     * The same one each time. Redirects are followed, but never from https to http.
+     * Returns the HTTP client. It never follows a redirect from https to http.
      *
-     * @throws IOException naming the variable or file, where its proxy or authorities cannot be
-     *     used
+     * @throws IOException naming the variable or file, if the proxy or the CA bundle is unusable
      */
     public synchronized HttpClient get() throws IOException {
-        if (client == null) {
-            try {
-                var proxy = EnvironmentProxy.of(environment);
-                var next =
-                        HttpClient.newBuilder()
-                                .version(HttpClient.Version.HTTP_1_1)
-                                .connectTimeout(connect)
-                                .followRedirects(HttpClient.Redirect.NORMAL)
-                                .proxy(proxy)
-                                .authenticator(proxy.credentials());
-                if (authorities.isPresent()) {
-                    next.sslContext(trusting(authorities.get()));
-                }
-                client = next.build();
-            } catch (IllegalArgumentException e) {
-                throw new IOException(e.getMessage(), e);
-            }
+        Optional<CaBundle> bundle = trusted.get();
+        String version = bundle.map(CaBundle::version).orElse("");
+        if (client == null || !version.equals(bundleVersion)) {
+            // The previous client finishes its requests and is then garbage collected.
+            client = build(bundle);
+            bundleVersion = version;
         }
         return client;
     }
 
-    private static SSLContext trusting(Path authorities) throws IOException {
+    /** Returns the TLS failure behind a failed request, or empty if it has another cause. */
+    public Optional<TlsFailure> tlsFailure(Throwable failure) {
+        return TlsFailure.of(failure, trusted.get());
+    }
+
+    private HttpClient build(Optional<CaBundle> bundle) throws IOException {
         try {
-            return JavaTls.client(Pem.certificates(Files.readString(authorities)));
-        } catch (IllegalArgumentException | GeneralSecurityException e) {
-            throw new IOException(authorities + ": " + e.getMessage(), e);
+            var proxy = EnvironmentProxy.of(environment);
+            var builder =
+                    HttpClient.newBuilder()
+                            .version(HttpClient.Version.HTTP_1_1)
+                            .connectTimeout(connect)
+                            .followRedirects(redirects)
+                            .proxy(proxy)
+                            .authenticator(proxy.credentials());
+            if (bundle.isPresent()) {
+                builder.sslContext(bundle.get().context());
+            }
+            return builder.build();
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 }

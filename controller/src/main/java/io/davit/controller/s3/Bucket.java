@@ -52,12 +52,32 @@ public final class Bucket {
             for (Xml object : page.all("Contents")) {
                 names.add(key(page, object).substring(folder.length()));
             }
-            String next = page.text("NextContinuationToken");
-            if (!page.text("IsTruncated").equals("true") || next.isEmpty()) {
+            if (!advance(query, page, Map.of("continuation-token", "NextContinuationToken"))) {
                 return names;
             }
-            query.put("continuation-token", next);
         }
+    }
+
+    /**
+     * Changes the query so that it requests the next page. Returns false after the last page.
+     *
+     * @param markers query parameters, with the elements of the page that hold their next values
+     */
+    private static boolean advance(Map<String, String> query, Xml page, Map<String, String> markers)
+            throws IOException {
+        if (!page.text("IsTruncated").equals("true")) {
+            return false;
+        }
+        var before = Map.copyOf(query);
+        markers.forEach((parameter, element) -> {
+            if (!page.text(element).isEmpty()) {
+                query.put(parameter, page.text(element));
+            }
+        });
+        if (before.equals(query)) {
+            throw new IOException("the store returned a truncated list without a next page");
+        }
+        return true;
     }
 
     private static String key(Xml page, Xml object) {
@@ -110,17 +130,23 @@ public final class Bucket {
 
     /** Those that begin so; what was sent of them takes room, and costs money. */
     public List<Unfinished> unfinished(String folder) throws IOException {
-        var query = Map.of("uploads", "", "prefix", folder);
+        var query = new TreeMap<>(Map.of("uploads", "", "prefix", folder));
+        var markers =
+                Map.of("key-marker", "NextKeyMarker", "upload-id-marker", "NextUploadIdMarker");
         var found = new ArrayList<Unfinished>();
-        for (Xml upload : Xml.read(requests.send(Call.of("GET", "", query)).body()).all("Upload")) {
-            String key = upload.text("Key");
-            String id = upload.text("UploadId");
-            String said = upload.text("Initiated");
-            String since = said.isEmpty() ? timeOfFirstPart(key, id) : said;
-            if (!since.isEmpty()) {
-                found.add(new Unfinished(key, id, instant(since)));
+        Xml page;
+        do {
+            page = Xml.read(requests.send(Call.of("GET", "", query)).body());
+            for (Xml upload : page.all("Upload")) {
+                String key = upload.text("Key");
+                String id = upload.text("UploadId");
+                String said = upload.text("Initiated");
+                String since = said.isEmpty() ? timeOfFirstPart(key, id) : said;
+                if (!since.isEmpty()) {
+                    found.add(new Unfinished(key, id, instant(since)));
+                }
             }
-        }
+        } while (advance(query, page, markers));
         return found;
     }
 

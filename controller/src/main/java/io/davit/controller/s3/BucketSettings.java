@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param bucket its name
  * @param credentials file with the access key; read for each request
  * @param authorities file with the certificates that the store's has to be signed by; empty: those
- *     that Java knows
+ *     of the operating system
  */
 public record BucketSettings(
         URI endpoint, String region, String bucket, Path credentials, Optional<Path> authorities) {

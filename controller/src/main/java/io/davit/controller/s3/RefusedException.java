@@ -1,5 +1,6 @@
 package io.davit.controller.s3;
 
+import java.net.http.HttpResponse;
 import io.davit.common.Names;
 import java.io.IOException;
 import java.util.Set;
@@ -21,17 +22,20 @@ final class RefusedException extends IOException {
     /**
      * Makes sense of an answer.
      *
-     * @param body XML where the store itself says why; a proxy on the way says anything
+     * @param answer its body is XML where the store itself says why; a proxy on the way says
+     *     anything
      */
-    static RefusedException of(BucketSettings settings, int status, byte[] body) {
+    static RefusedException of(BucketSettings settings, HttpResponse<byte[]> answer) {
+        int status = answer.statusCode();
         String code = "" + status;
         String more = "";
-        String region = "";
+        // Amazon sends the header even where it sends no body, such as in an answer to HEAD.
+        String region = answer.headers().firstValue("x-amz-bucket-region").orElse("");
         try {
-            var error = Xml.read(body);
+            var error = Xml.read(answer.body());
             code = error.text("Code").isEmpty() ? code : error.text("Code");
             more = error.text("Message");
-            region = error.text("Region");
+            region = region.isEmpty() ? error.text("Region") : region;
         } catch (IOException e) {
             // the number has to do
         }
@@ -42,10 +46,21 @@ final class RefusedException extends IOException {
                                 settings.endpoint(),
                                 Names.printable(code),
                                 more.isEmpty() ? "" : " (" + Names.printable(more) + ")",
-                                remedy(settings, code, Names.printable(region))));
+                                remedy(settings, status, code, Names.printable(region))));
     }
 
-    private static String remedy(BucketSettings settings, String code, String region) {
+    private static String remedy(BucketSettings settings, int status, String code, String region) {
+        boolean redirected = status / 100 == 3;
+        if ((redirected || status == 400)
+                && !region.isEmpty()
+                && !region.equals(settings.region())) {
+            return "; bucket %s is in region %s, not %s: set snapshots.s3.region to %2$s, and make snapshots.s3.endpoint match if it is set"
+                    .formatted(settings.bucket(), region, settings.region());
+        }
+        if (redirected) {
+            return "; signed requests cannot follow a redirect: check snapshots.s3.endpoint and"
+                    + " snapshots.s3.region";
+        }
         return switch (code) {
             case "NoSuchBucket" -> "; make bucket " + settings.bucket() + ", or name another one";
             case "InvalidAccessKeyId", "SignatureDoesNotMatch" ->
@@ -54,7 +69,7 @@ final class RefusedException extends IOException {
                     "; the access key has to be allowed to list the bucket, and to read, write and"
                             + " remove what is in it";
             case "RequestTimeTooSkewed" -> "; set this machine's clock";
-            case "AuthorizationHeaderMalformed", "PermanentRedirect", "301" ->
+            case "AuthorizationHeaderMalformed" ->
                     "; is the bucket in region %s? Requests are for %s"
                             .formatted(region.isEmpty() ? "another" : region, settings.region());
             default -> "";

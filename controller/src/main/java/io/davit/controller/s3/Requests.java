@@ -39,10 +39,7 @@ final class Requests {
      */
     Requests(BucketSettings settings, Clock clock, Duration pause) {
         this.settings = settings;
-        this.client =
-                settings.authorities()
-                        .map(roots -> InternetClient.trusting(CONNECT, roots))
-                        .orElseGet(() -> new InternetClient(CONNECT));
+        this.client = InternetClient.forSignedRequests(CONNECT, settings.authorities());
         this.signature =
                 new Signature(
                         settings.endpoint(), "/" + settings.bucket(), settings.region(), clock);
@@ -93,7 +90,7 @@ final class Requests {
         try {
             var answer = asked.get(LONGEST.toSeconds(), TimeUnit.SECONDS);
             if (answer.statusCode() / 100 != 2) {
-                throw RefusedException.of(settings, answer.statusCode(), answer.body());
+                throw RefusedException.of(settings, answer);
             }
             return answer;
         } catch (InterruptedException e) {
@@ -110,6 +107,13 @@ final class Requests {
 
     private IOException why(ExecutionException failed) {
         String place = settings.endpoint().toString();
+        var tls = client.tlsFailure(failed);
+        if (tls.isPresent()) {
+            String message = place + ": " + tls.get().message();
+            return tls.get().permanent()
+                    ? new IOException(message, failed)
+                    : new BrokenException(message, failed);
+        }
         return switch (failed.getCause()) {
             case ConnectException e -> new IOException(place + ": cannot connect", e);
             case HttpTimeoutException e -> new IOException(place + ": cannot connect in time", e);

@@ -99,7 +99,7 @@ record ControllerKey(String name, String otherwise, String help) {
                             "snapshots.s3.ca-file",
                             "",
                             "Certificates, PEM, by which the store's has to be signed. Without it:"
-                                    + " a public authority's."),
+                                    + " a CA in the operating system's trust store."),
                     new ControllerKey(
                             "snapshots.passphrase-file",
                             ControllerConfig.DEFAULT_PASSPHRASE.toString(),

@@ -1,5 +1,6 @@
 package io.davit.controller.versions;
 
+import java.io.IOException;
 import io.davit.controller.release.K3sVersion;
 import io.davit.controller.release.KnownReleases;
 import io.davit.controller.spec.DefaultVersions.CannotTell;
@@ -32,16 +33,14 @@ public final class K3sReleases {
     /** How old an answer may be before its source is asked again. */
     static final Duration YOUNG = Duration.ofHours(1);
 
-    /** A version is called unpublished only by an answer this young: releases appear. */
-    static final Duration YOUNG_TO_REFUSE = Duration.ofMinutes(10);
-
     private static final Duration ANSWER = Duration.ofSeconds(20);
     private static final Duration ALL_PAGES = Duration.ofSeconds(90);
     private static final int MOST_BYTES = 16 << 20;
-    private static final int MOST_PAGES = 40;
+    private static final int MOST_PAGES = 3;
 
     private final List<RememberedSource> sources;
     private final Optional<RememberedSource> bundles;
+    private final Optional<ChecksumLookup> lookup;
     private final Clock clock;
 
     /**
@@ -50,13 +49,17 @@ public final class K3sReleases {
      * @param clock for the age of answers
      */
     K3sReleases(List<RememberedSource> sources, Clock clock) {
-        this(sources, Optional.empty(), clock);
+        this(sources, Optional.empty(), Optional.empty(), clock);
     }
 
     private K3sReleases(
-            List<RememberedSource> sources, Optional<RememberedSource> bundles, Clock clock) {
+            List<RememberedSource> sources,
+            Optional<RememberedSource> bundles,
+            Optional<ChecksumLookup> lookup,
+            Clock clock) {
         this.sources = List.copyOf(sources);
         this.bundles = bundles;
+        this.lookup = lookup;
         this.clock = clock;
     }
 
@@ -115,7 +118,11 @@ public final class K3sReleases {
                     .ifPresent(sources::add);
         }
         var bundles = new RememberedSource(new BundledReleases(brought), "bundles", store, clock);
-        return new K3sReleases(sources, Optional.of(bundles), clock);
+        // Without a list there are no nearest versions to offer, and the download reports the 404.
+        var lookup =
+                releases.filter(_ -> !artifacts.startsWith("/"))
+                        .map(_ -> new ChecksumLookup(artifacts, web));
+        return new K3sReleases(sources, Optional.of(bundles), lookup, clock);
     }
 
     /**
@@ -175,21 +182,32 @@ public final class K3sReleases {
         if (brought.flatMap(Answer::known).filter(known -> known.has(version)).isPresent()) {
             return new Published();
         }
+        var missingIn = Optional.<String>empty();
+        var lookupFailure = Optional.<String>empty();
+        if (lookup.isPresent()) {
+            try {
+                if (lookup.get().exists(version)) {
+                    return new Published();
+                }
+                missingIn = Optional.of(lookup.get().base());
+            } catch (IOException e) {
+                lookupFailure = Optional.of(String.valueOf(e.getMessage()));
+            }
+        }
         var answers = new ArrayList<Answer>();
-        var whole = Optional.<Answer>empty();
         for (RememberedSource source : sources) {
-            var answer = source.answer(YOUNG_TO_REFUSE);
+            var answer = source.answer(YOUNG);
             if (answer.known().filter(known -> known.has(version)).isPresent()) {
                 return new Published();
             }
             if (answer.fresh() && source.source().tellsAll()) {
-                whole = Optional.of(answer);
+                missingIn = Optional.of(answer.place());
             }
             answers.add(answer);
         }
-        return whole.<Publication>map(answer ->
-                        new NotPublished(answer.place(), known(answers).nearest(version, 3)))
-                .orElseGet(() -> new CannotTell(why(answers)));
+        return missingIn.isPresent()
+                ? new NotPublished(missingIn.get(), known(answers).nearest(version, 3))
+                : new CannotTell(lookupFailure.orElseGet(() -> why(answers)));
     }
 
     /**

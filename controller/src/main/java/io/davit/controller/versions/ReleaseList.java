@@ -1,5 +1,7 @@
 package io.davit.controller.versions;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.davit.controller.release.KnownReleases;
 import io.davit.controller.release.ReleaseAnswers;
 import io.davit.controller.release.ReleaseAnswers.BadAnswerException;
@@ -11,13 +13,16 @@ import java.util.Optional;
 
 /**
  * The list of K3s' releases, in the form of GitHub's API: pages that name the next one in their
- * {@code Link} header. A list that is longer than the bounds is refused as a whole: half a list
- * would call the other half unpublished.
+ * {@code Link} header. Only the first pages are read, which have the newest releases: GitHub serves
+ * at most 1,000 releases, and 60 requests per hour without a token. A version that is missing from
+ * this list may therefore still exist; {@link ChecksumLookup} decides that.
  *
  * @see <a href="https://docs.github.com/en/rest/releases/releases#list-releases">its
  *     documentation</a>
  */
 final class ReleaseList implements Source {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReleaseList.class);
 
     private final URI place;
     private final Web web;
@@ -49,7 +54,7 @@ final class ReleaseList implements Source {
 
     @Override
     public boolean tellsAll() {
-        return true;
+        return false;
     }
 
     @Override
@@ -58,27 +63,37 @@ final class ReleaseList implements Source {
         var seen = new HashSet<URI>();
         var next = Optional.of(first());
         long until = System.nanoTime() + deadline.toNanos();
-        while (next.isPresent()) {
-            URI page = next.get();
-            if (!seen.add(page) || seen.size() > mostPages) {
-                throw new IOException(place + ": it has more than " + mostPages + " pages");
+        try {
+            while (next.isPresent() && seen.size() < mostPages && seen.add(next.get())) {
+                if (System.nanoTime() - until > 0) {
+                    throw new IOException(
+                            place + ": its pages take longer than " + deadline.toSeconds() + " s");
+                }
+                var answer = web.get(next.get());
+                found = found.and(releases(next.get(), answer));
+                next = answer.next();
             }
-            if (System.nanoTime() - until > 0) {
-                throw new IOException(
-                        place + ": its pages take longer than " + deadline.toSeconds() + " s");
+        } catch (IOException e) {
+            if (found.versions().isEmpty()) {
+                throw e;
             }
-            var answer = web.get(page);
-            try {
-                found = found.and(answers.page(answer.text()));
-            } catch (BadAnswerException e) {
-                throw new IOException(page + ": " + e.getMessage(), e);
-            }
-            next = answer.next();
+            LOG.warn(
+                    "using only the first {} releases: {}",
+                    found.versions().size(),
+                    e.getMessage());
         }
         if (found.versions().isEmpty()) {
             throw new IOException(place + ": there is no K3s release in it");
         }
         return found;
+    }
+
+    private KnownReleases releases(URI address, Web.Page page) throws IOException {
+        try {
+            return answers.page(page.text());
+        } catch (BadAnswerException e) {
+            throw new IOException(address + ": " + e.getMessage(), e);
+        }
     }
 
     /** As many to a page as the API allows. */

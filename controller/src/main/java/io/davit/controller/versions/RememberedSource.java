@@ -1,5 +1,6 @@
 package io.davit.controller.versions;
 
+import io.davit.controller.internet.RateLimitedException;
 import io.davit.controller.release.K3sVersion;
 import io.davit.controller.release.KnownReleases;
 import io.davit.controller.store.ConflictException;
@@ -28,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>An answer that is young enough is given without asking.
  *   <li>Else the source is asked, by one caller at a time, and its answer kept.
- *   <li>A source that fails is left alone for a minute; the old answer is given, with its age and
- *       with why there is no new one.
+ *   <li>A source that fails is left alone for a minute, or until its rate limit resets; the old
+ *       answer is given, with its age and with why there is no new one.
  * </ol>
  *
  * Written without an audit row: it is a memory, and a lost one is asked for again.
@@ -62,7 +63,7 @@ final class RememberedSource {
         this.clock = clock;
     }
 
-    private record Failure(Instant at, String why) {}
+    private record Failure(Instant retryAt, String why) {}
 
     private record Read(Memory memory, KnownReleases known) {
 
@@ -128,7 +129,7 @@ final class RememberedSource {
                     && memory.get().memory().askedAt().isAfter(now.minus(young))) {
                 return answer(memory, Optional.empty());
             }
-            if (!source.near() && last.isPresent() && last.get().at().isAfter(now.minus(PAUSE))) {
+            if (!source.near() && last.isPresent() && last.get().retryAt().isAfter(now)) {
                 return answer(memory, last.map(Failure::why));
             }
             try {
@@ -141,12 +142,18 @@ final class RememberedSource {
             } catch (IOException e) {
                 String why = String.valueOf(e.getMessage());
                 LOG.warn("cannot ask the {}: {}", source.kind(), why);
-                last = Optional.of(new Failure(now, why));
+                last = Optional.of(new Failure(now.plus(pause(e)), why));
                 return answer(memory, Optional.of(why));
             }
         } finally {
             asking.unlock();
         }
+    }
+
+    private static Duration pause(IOException failure) {
+        return failure instanceof RateLimitedException limit && limit.delay().compareTo(PAUSE) > 0
+                ? limit.delay()
+                : PAUSE;
     }
 
     private Answer answer(Optional<Read> memory, Optional<String> failure) {

@@ -1,5 +1,7 @@
 package io.davit.controller.versions;
 
+import io.davit.controller.internet.RateLimitedException;
+import io.davit.controller.internet.TlsFailure;
 import io.davit.controller.internet.InternetClient;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -55,6 +57,11 @@ final class Web {
      * @throws IOException naming the place, if it does not answer 200 within the bounds
      */
     Page get(URI place) throws IOException, InterruptedException {
+        return find(place).orElseThrow(() -> new IOException(place + " answered 404"));
+    }
+
+    /** Like {@link #get}, but returns empty if the server answers 404. */
+    Optional<Page> find(URI place) throws IOException, InterruptedException {
         var request =
                 HttpRequest.newBuilder(place)
                         .header("Accept", "application/json")
@@ -67,14 +74,22 @@ final class Web {
                                 BodyHandlers.limiting(BodyHandlers.ofByteArray(), mostBytes));
         try {
             var answer = asked.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
+            RateLimitedException.check(place.toString(), answer);
+            if (answer.statusCode() == 404) {
+                return Optional.empty();
+            }
             if (answer.statusCode() != 200) {
                 throw new IOException(place + " answered " + answer.statusCode());
             }
-            return new Page(new String(answer.body(), StandardCharsets.UTF_8), next(place, answer));
+            return Optional.of(
+                    new Page(
+                            new String(answer.body(), StandardCharsets.UTF_8),
+                            next(place, answer)));
         } catch (TimeoutException e) {
             throw new IOException(place + ": no answer in " + deadline.toSeconds() + " s", e);
         } catch (ExecutionException e) {
-            throw new IOException(place + ": " + why(e), e);
+            String why = client.tlsFailure(e).map(TlsFailure::message).orElseGet(() -> why(e));
+            throw new IOException(place + ": " + why, e);
         } finally {
             asked.cancel(true);
         }

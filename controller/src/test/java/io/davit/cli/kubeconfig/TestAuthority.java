@@ -23,18 +23,18 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** A CA that signs what a test needs. */
-final class TestAuthority {
+public final class TestAuthority {
 
     private final String name;
     private final KeyPair pair = Keys.newP256(new SecureRandom());
     private final X509Certificate certificate;
 
-    TestAuthority(String name) throws Exception {
+    public TestAuthority(String name) throws Exception {
         this.name = name;
         this.certificate = sign(name, pair, List.of(), true);
     }
 
-    X509Certificate certificate() {
+    public X509Certificate certificate() {
         return certificate;
     }
 
@@ -64,7 +64,7 @@ final class TestAuthority {
     }
 
     /** A server with a certificate of this CA that asks for one of the other. */
-    SSLContext server(GeneralName name, TestAuthority clients) throws Exception {
+    public SSLContext server(GeneralName name, TestAuthority clients) throws Exception {
         KeyPair own = Keys.newP256(new SecureRandom());
         var keys = KeyStore.getInstance("PKCS12");
         keys.load(null, null);

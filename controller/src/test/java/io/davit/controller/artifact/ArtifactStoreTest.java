@@ -1,5 +1,6 @@
 package io.davit.controller.artifact;
 
+import io.davit.controller.PrivateCaServer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -53,6 +54,8 @@ class ArtifactStoreTest {
     private final byte[] k3s = new byte[200_000];
     private final InMemoryStore state = new InMemoryStore();
     private final Room room = new Room();
+    private final AtomicInteger rateLimited = new AtomicInteger();
+    private volatile String retryAfter = "0";
     private HttpServer server;
     private ReleaseCatalog releases;
     private ArtifactStore store;
@@ -117,6 +120,32 @@ class ArtifactStoreTest {
         assertThat(Files.list(held)).hasSize(1);
     }
 
+    @Test
+    void aLongRateLimitIsReportedAndAShortOneIsRetried() throws Exception {
+        var file = etcdFile();
+        requests.clear();
+        retryAfter = "1800";
+        rateLimited.set(100);
+        assertThatThrownBy(() -> store.stage(file))
+                .hasMessageContaining(
+                        "rate limit exceeded; it accepts requests again after 1800 s");
+        assertThat(requests).hasSize(1);
+
+        retryAfter = "0";
+        rateLimited.set(1);
+        store.stage(file);
+        assertThat(requests).hasSize(3);
+    }
+
+    @Test
+    void namesAnUnknownCaOfAMirror() throws Exception {
+        try (var mirror = new PrivateCaServer()) {
+            readFrom(mirror.uri().toString(), Duration.ofSeconds(20));
+            assertThatThrownBy(this::etcdFile)
+                    .hasMessageContaining("the server's TLS certificate is not signed by a CA in");
+        }
+    }
+
     private static byte[] sums(Map<String, byte[]> files) {
         var text = new StringBuilder();
         files.forEach((name, content) ->
@@ -132,6 +161,11 @@ class ArtifactStoreTest {
             if (path.startsWith("/moved/")) {
                 exchange.getResponseHeaders().set("Location", path.replaceFirst("^/moved", ""));
                 exchange.sendResponseHeaders(302, -1);
+                return;
+            }
+            if (rateLimited.getAndDecrement() > 0) {
+                exchange.getResponseHeaders().set("Retry-After", retryAfter);
+                exchange.sendResponseHeaders(429, -1);
                 return;
             }
             byte[] content = files.get(path);

@@ -90,7 +90,7 @@ public final class ClusterBench implements AutoCloseable {
         var reader = new SpecReader(K3sKeys.standard());
         var releases =
                 K3sReleases.of(
-                        "https://example.test/k3s",
+                        server.files(),
                         Optional.of(server.channels()),
                         Optional.of(server.releases()),
                         store,

@@ -1,5 +1,8 @@
 package io.davit.controller.s3;
 
+import java.util.Map;
+import java.util.function.Function;
+import io.davit.controller.PrivateCaServer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -73,6 +76,40 @@ class BucketTest {
                 .hasMessageContaining("look at the access key in " + settings.credentials());
         int attempts = store.requests().size();
         assertThat(attempts).as("nothing of this is tried again").isEqualTo(3);
+    }
+
+    @Test
+    void namesTheRegionOfABucketInAnotherRegion() {
+        store.moveTo("eu-north-1");
+        String remedy = "set snapshots.s3.region to eu-north-1";
+        assertThatThrownBy(() -> bucket(settings).names("")).hasMessageContaining(remedy);
+        assertThatThrownBy(() -> bucket(settings).has("x")).hasMessageContaining(remedy);
+        assertThat(store.requests()).hasSize(2);
+    }
+
+    @Test
+    void listsUnfinishedUploadsOnEveryPage() throws Exception {
+        var requests = new Requests(settings, clock, Duration.ZERO);
+        for (int i = 0; i < 7; i++) {
+            requests.send(Call.of("POST", "f/" + i, Map.of("uploads", "")));
+        }
+        assertThat(bucket(settings).unfinished("f/")).hasSize(7);
+    }
+
+    @Test
+    void namesAnUnknownCaAndAcceptsItFromTheCaFile() throws Exception {
+        try (var server = new PrivateCaServer()) {
+            Path caFile = Files.writeString(directory.resolve("ca.pem"), server.caPem());
+            Function<Optional<Path>, Bucket> trusting =
+                    ca ->
+                            bucket(
+                                    new BucketSettings(
+                                            server.uri(), "r", "b12", settings.credentials(), ca));
+
+            assertThatThrownBy(() -> trusting.apply(Optional.empty()).has("x"))
+                    .hasMessageContaining("the server's TLS certificate is not signed by a CA in");
+            assertThat(trusting.apply(Optional.of(caFile)).has("x")).isTrue();
+        }
     }
 
     @Test

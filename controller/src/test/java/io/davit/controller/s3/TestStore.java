@@ -41,6 +41,7 @@ public final class TestStore implements AutoCloseable {
     private static final Pattern RANGE = Pattern.compile("bytes=(\\d+)-(\\d+)");
 
     private final HttpServer server;
+    private String movedTo = "";
     private final Clock clock;
     private final TreeMap<String, byte[]> objects = new TreeMap<>();
     private final TreeMap<String, Upload> uploads = new TreeMap<>();
@@ -102,6 +103,11 @@ public final class TestStore implements AutoCloseable {
         return uploads.values().stream().map(Upload::key).toList();
     }
 
+    /** Answers like Amazon for a bucket in another region: 301 without a Location header. */
+    synchronized void moveTo(String region) {
+        movedTo = region;
+    }
+
     synchronized List<String> requests() {
         return List.copyOf(requests);
     }
@@ -111,6 +117,11 @@ public final class TestStore implements AutoCloseable {
             byte[] body = exchange.getRequestBody().readAllBytes();
             String path = exchange.getRequestURI().getRawPath();
             requests.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
+            if (!movedTo.isEmpty()) {
+                exchange.getResponseHeaders().set("x-amz-bucket-region", movedTo);
+                refuse(exchange, "301 PermanentRedirect");
+                return;
+            }
             String refusal =
                     failures-- > 0
                             ? "503 SlowDown"
@@ -161,7 +172,8 @@ public final class TestStore implements AutoCloseable {
                         + (query.containsKey("uploadId") ? " upload" : "");
         switch (what) {
             case "GET bucket" -> send(exchange, 200, names(query));
-            case "GET bucket uploads" -> send(exchange, 200, uploads());
+            case "GET bucket uploads" ->
+                    send(exchange, 200, uploads(query.getOrDefault("upload-id-marker", "")));
             case "PUT" -> {
                 objects.put(key, body);
                 send(exchange, 200, "");
@@ -283,12 +295,19 @@ public final class TestStore implements AutoCloseable {
         return URLEncoder.encode(key, StandardCharsets.UTF_8);
     }
 
-    private String uploads() {
-        return uploads.entrySet().stream()
+    private String uploads(String after) {
+        var all = new TreeMap<>(uploads).tailMap(after, false);
+        var page = all.entrySet().stream().limit(PAGE).toList();
+        String end =
+                all.size() == page.size()
+                        ? "</R>"
+                        : "<IsTruncated>true</IsTruncated><NextUploadIdMarker>%s</NextUploadIdMarker></R>"
+                                .formatted(page.getLast().getKey());
+        return page.stream()
                 .map(it ->
                         "<Upload><Key>%s</Key><UploadId>%s</UploadId><Initiated>%s</Initiated></Upload>"
                                 .formatted(it.getValue().key(), it.getKey(), it.getValue().since()))
-                .collect(Collectors.joining("", "<R>", "</R>"));
+                .collect(Collectors.joining("", "<R>", end));
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.davit.controller.versions;
 
+import io.davit.controller.PrivateCaServer;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.controller.ReleaseServer;
@@ -51,7 +53,7 @@ class K3sReleasesTest {
 
     private K3sReleases both() {
         return K3sReleases.of(
-                "https://example.test/k3s",
+                server.files(),
                 Optional.of(server.channels()),
                 Optional.of(server.releases()),
                 store,
@@ -230,11 +232,11 @@ class K3sReleasesTest {
     }
 
     @Test
-    void aListWithoutEndIsRefusedAsAWhole() throws Exception {
+    void aListThatLinksToItselfIsReadOnce() throws Exception {
         server.link("/releases", "<" + server.base() + "/releases?page=2>; rel=\"next\"");
         server.body("/releases?page=2", ReleaseServer.page("v1.32.9+k3s1"));
         server.link("/releases?page=2", "<" + server.base() + "/releases?page=2>; rel=\"next\"");
-        assertThat(unknown(list(usual(), 10))).contains("more than 10 pages");
+        assertThat(list(usual(), 10).overview().known().versions()).contains(k3s("v1.32.9+k3s1"));
         assertThat(server.requests()).hasSize(2);
     }
 
@@ -262,7 +264,7 @@ class K3sReleasesTest {
         assertThat(releases.published(k3s("v1.34.2+k3s1")))
                 .isEqualTo(
                         new NotPublished(
-                                server.releases(),
+                                server.files(),
                                 List.of(
                                         k3s("v1.34.1+k3s1"),
                                         k3s("v1.35.0+k3s1"),
@@ -276,18 +278,94 @@ class K3sReleasesTest {
     @Test
     void aReleaseThatAppearedAFewMinutesAgoIsNotCalledUnpublished() throws Exception {
         assertThat(releases.published(k3s("v1.34.2+k3s1"))).isInstanceOf(NotPublished.class);
-        server.releases("v1.34.2+k3s1", "v1.34.1+k3s1");
-        clock.advance(Duration.ofMinutes(11));
+        server.body("/files/v1.34.2%2Bk3s1/sha256sum-amd64.txt", "sums");
         assertThat(releases.published(k3s("v1.34.2+k3s1"))).isEqualTo(new Published());
     }
 
     @Test
-    void withoutAWholeListNobodyCanTell() throws Exception {
-        server.body("/releases", "gone");
+    void publicationIsUnknownWhileTheReleaseFilesAreUnreachable() throws Exception {
+        releases.overview();
+        server.broken(true);
         assertThat(releases.published(k3s("v1.30.1+k3s1"))).isInstanceOf(CannotTell.class);
         assertThat(releases.published(k3s("v1.34.1+k3s1")))
                 .as("the channel server knows it")
                 .isEqualTo(new Published());
+    }
+
+    /** GitHub links to an eleventh page, and then answers that page with an error. */
+    private void listLikeGitHub(int servedPages) {
+        for (int page = 1; page <= servedPages; page++) {
+            String path = page == 1 ? "/releases" : "/p" + page;
+            server.body(path, ReleaseServer.page("v1.%d.1+k3s1".formatted(35 - page)));
+            server.link(path, "<%s/p%d>; rel=\"next\"".formatted(server.base(), page + 1));
+        }
+    }
+
+    @Test
+    void readsThreePagesOfALongListAndOffersTheNearestVersions() throws Exception {
+        listLikeGitHub(10);
+
+        assertThat(releases.published(k3s("v1.32.99+k3s1")))
+                .isInstanceOfSatisfying(
+                        NotPublished.class,
+                        it -> assertThat(it.nearest()).startsWith(k3s("v1.32.1+k3s1")));
+        assertThat(server.requests()).contains("/p3").doesNotContain("/p4");
+    }
+
+    @Test
+    void keepsEarlierPagesIfALaterPageFails() throws Exception {
+        listLikeGitHub(2);
+
+        assertThat(releases.overview().known().versions()).contains(k3s("v1.33.1+k3s1"));
+    }
+
+    @Test
+    void findsAnOldReleaseByItsChecksumFileWithoutTheList() throws Exception {
+        server.body("/files/v1.30.1%2Bk3s1/sha256sum-arm64.txt", "sums");
+
+        assertThat(releases.published(k3s("v1.30.1+k3s1"))).isEqualTo(new Published());
+        assertThat(server.requests()).allMatch(path -> path.startsWith("/files/"));
+    }
+
+    @Test
+    void sendsNoRequestUntilTheRateLimitResets() throws Exception {
+        long reset = Instant.now().plus(Duration.ofMinutes(40)).getEpochSecond();
+        server.rateLimit(Map.of("x-ratelimit-remaining", "0", "x-ratelimit-reset", "" + reset));
+        assertThat(unknown(releases)).contains("answered 403: rate limit exceeded");
+        server.rateLimit(Map.of());
+
+        clock.advance(Duration.ofMinutes(35));
+        releases.stable();
+        assertThat(server.requests()).hasSize(2);
+        clock.advance(Duration.ofMinutes(6));
+        assertThat(stableVersion()).isEqualTo("v1.34.1+k3s1");
+    }
+
+    @Test
+    void retryAfterIsReportedAndLimitedToAnHour() throws Exception {
+        server.rateLimit(Map.of("Retry-After", "90"));
+        assertThat(unknown(releases)).contains("again after 90 s");
+        server.rateLimit(Map.of("Retry-After", "Fri, 31 Dec 2100 23:59:59 GMT"));
+        clock.advance(Duration.ofSeconds(91));
+        assertThat(unknown(releases)).contains("again after 3600 s");
+    }
+
+    @Test
+    void namesAnUnknownCaOfTheChannelServer() throws Exception {
+        try (var tls = new PrivateCaServer()) {
+            var channels = Optional.of(tls.uri() + "/channels");
+            assertThat(
+                            unknown(
+                                    K3sReleases.of(
+                                            server.files(),
+                                            channels,
+                                            Optional.empty(),
+                                            store,
+                                            clock)))
+                    .contains(
+                            "the server's TLS certificate is not signed by a CA in",
+                            "SSL_CERT_FILE");
+        }
     }
 
     @Test
