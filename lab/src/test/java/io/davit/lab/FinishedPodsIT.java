@@ -1,0 +1,134 @@
+package io.davit.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Removes a worker that has 5,000 finished Pods, a running Deployment, a DaemonSet and megabytes of
+ * iptables rules. The drain moves the Deployment, and the removal leaves no container behind.
+ */
+@Tag("long")
+@Tag("real")
+final class FinishedPodsIT {
+
+    private static final int FINISHED = Integer.getInteger("davit.test.pods", 5_000);
+    private static final int BATCH = 250;
+    private static final Duration PATIENCE = Duration.ofMinutes(15);
+    private static final Example HOSTS =
+            new Example("examples/one-host.yaml", "one", List.of("h1", "w1"));
+    private static final String WORKER =
+            "    - {name: w1, address: 198.18.0.12, roles: [worker]}\n";
+
+    private static final String WORKLOAD =
+            """
+            {"apiVersion": "apps/v1", "kind": "%s", "metadata": {"name": "%2$s"},
+             "spec": {"selector": {"matchLabels": {"app": "%2$s"}},
+              "template": {"metadata": {"labels": {"app": "%2$s"}},
+               "spec": {"nodeSelector": {"kubernetes.io/hostname": "w1"},
+                "terminationGracePeriodSeconds": 1,
+                "containers": [{"name": "c", "image": "rancher/mirrored-pause:3.6"}]}}}}
+            """;
+
+    /** The kubelet rejects this Pod because of its node selector, so it ends in phase Failed. */
+    private static final String REJECTED =
+            """
+            {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "finished-%d"},
+             "spec": {"nodeName": "w1", "nodeSelector": {"no": "node"}, "restartPolicy": "Never",
+              "automountServiceAccountToken": false,
+              "containers": [{"name": "c", "image": "rancher/mirrored-pause:3.6",
+               "env": [{"name": "PADDING", "value": "%s"}]}]}}
+            """;
+
+    /** Adds one rule of the host's owner, and 1.5 MB of rules like those of kube-proxy. */
+    private static final String RULES =
+            """
+            iptables -A INPUT -p tcp --dport 2222 -j ACCEPT
+            for chain in $(seq 50); do
+                {
+                    printf '*filter\\n:KUBE-TEST-%s - [0:0]\\n' "$chain"
+                    seq -f "-A KUBE-TEST-$chain -p tcp --dport %g -m comment --comment $(printf %0250d 0) -j RETURN" 100
+                    echo COMMIT
+                } | iptables-restore --noflush || exit
+            done
+            iptables-save | wc -c
+            """;
+
+    @Test
+    void theNodeIsDrainedAndRemovedWithAllItsContainers() throws IOException {
+        assumeThat(ExampleCluster.REAL_K3S).as("the stand-in runs no containers").isTrue();
+        try (var cluster = ExampleCluster.registered("it-finished", HOSTS)) {
+            cluster.apply(cluster.spec("both.yaml", "  hosts:\n", "  hosts:\n" + WORKER)).ok();
+            cluster.podsMayRun("w1");
+            create(
+                    cluster,
+                    List.of(
+                            WORKLOAD.formatted("Deployment", "web"),
+                            WORKLOAD.formatted("DaemonSet", "log")));
+            await().atMost(PATIENCE).until(() -> count(cluster, "Running") == 2);
+            createFinishedPods(cluster);
+            assertThat(Integer.parseInt(cluster.lab.sh("w1", RULES).ok().strip()))
+                    .isGreaterThan(1 << 20);
+            assertThat(containerProcesses(cluster))
+                    .anyMatch(it -> it.startsWith("pause"))
+                    .anyMatch(it -> it.startsWith("containerd-shim"));
+
+            String removal = cluster.apply(cluster.spec(), "--yes").ok();
+
+            System.out.println(removal);
+            assertThat(removal).contains("drained w1");
+            assertThat(cluster.kubectl("get", "nodes", "-o", "name").lines())
+                    .containsExactly("node/h1");
+            assertThat(containerProcesses(cluster)).isEmpty();
+            assertThat(cluster.lab.exec("w1", "iptables-save").ok())
+                    .contains("--dport 2222")
+                    .doesNotContain("KUBE-");
+        }
+    }
+
+    private static void createFinishedPods(ExampleCluster cluster) throws IOException {
+        for (int first = 0; first < FINISHED; first += BATCH) {
+            create(
+                    cluster,
+                    IntStream.range(first, Math.min(first + BATCH, FINISHED))
+                            .mapToObj(i -> REJECTED.formatted(i, "x".repeat(2_000)))
+                            .toList());
+        }
+        await().atMost(PATIENCE)
+                .pollInterval(Duration.ofSeconds(20))
+                .until(() -> count(cluster, "Failed") == FINISHED);
+    }
+
+    private static void create(ExampleCluster cluster, List<String> objects) throws IOException {
+        Path file = cluster.kubeconfig().resolveSibling("objects.json");
+        Files.writeString(file, String.join("\n", objects));
+        cluster.kubectl("create", "--validate=false", "-f", file.toString()).ok();
+    }
+
+    private static int count(ExampleCluster cluster, String phase) throws IOException {
+        String selector = "--field-selector=spec.nodeName=w1,status.phase=" + phase;
+        return (int) cluster.kubectl("get", "pods", "--no-headers", selector).out().lines().count();
+    }
+
+    /** Returns the names of the containers, pause processes and shims on the worker. */
+    private static List<String> containerProcesses(ExampleCluster cluster) {
+        String script =
+                """
+                for p in /proc/[0-9]*; do
+                    if grep -qs kubepods $p/cgroup || grep -qsE '^(pause|containerd)' $p/comm; then
+                        cat $p/comm
+                    fi
+                done; true
+                """;
+        return cluster.lab.sh("w1", script).lines();
+    }
+}
