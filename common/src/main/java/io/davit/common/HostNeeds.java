@@ -8,13 +8,13 @@ import java.util.Set;
 public final class HostNeeds {
 
     private static final Map<String, Set<String>> SYSTEMS =
-            Map.of("debian", Set.of("12", "13"), "ubuntu", Set.of("22.04", "24.04"));
+            Map.of("debian", Set.of("12", "13"), "ubuntu", Set.of("22.04", "24.04", "26.04"));
 
     /** The same, for people. */
-    public static final String SYSTEMS_TEXT = "Debian 12 and 13, Ubuntu 22.04 and 24.04";
+    public static final String SYSTEMS_TEXT = "Debian 12 and 13, Ubuntu 22.04, 24.04 and 26.04";
 
-    /** The oldest systemd whose units and commands are those that we use. */
-    public static final int SYSTEMD = 247;
+    /** Older versions refuse to start the agent's unit if a {@code LoadCredential=} is missing. */
+    public static final int SYSTEMD = 249;
 
     /** An offset that somebody should know of. */
     public static final Duration CLOCK_WARNING = Duration.ofMillis(500);

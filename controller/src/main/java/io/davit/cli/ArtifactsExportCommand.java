@@ -83,8 +83,8 @@ final class ArtifactsExportCommand implements Callable<Integer> {
             split = ",",
             description =
                     "OS releases of load balancers: debian-12, debian-13, ubuntu-22.04,"
-                            + " ubuntu-24.04; each other than this machine's own with an apt"
-                            + " sources file that serves it; none (default: this machine's own).")
+                        + " ubuntu-24.04, ubuntu-26.04; each other than this machine's own with an"
+                        + " apt sources file that serves it; none (default: this machine's own).")
     private List<String> systems = List.of();
 
     @Option(

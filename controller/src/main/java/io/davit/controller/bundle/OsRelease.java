@@ -12,7 +12,7 @@ public final class OsRelease {
 
     /** All of them. */
     public static final Set<String> KNOWN =
-            Set.of("debian-12", "debian-13", "ubuntu-22.04", "ubuntu-24.04");
+            Set.of("debian-12", "debian-13", "ubuntu-22.04", "ubuntu-24.04", "ubuntu-26.04");
 
     private static final List<Path> FILES =
             List.of(Path.of("/usr/lib/os-release"), Path.of("/etc/os-release"));
