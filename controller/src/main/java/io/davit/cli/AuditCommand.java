@@ -42,6 +42,8 @@ final class AuditCommand extends CommandGroup {
             footer = {"  davit audit tail", "  davit audit tail -n 200"})
     static final class Tail implements Callable<Integer> {
 
+        private static final int MOST_ROWS = 1_000;
+
         @Option(
                 names = {"-n", "--lines"},
                 paramLabel = "COUNT",
@@ -63,6 +65,10 @@ final class AuditCommand extends CommandGroup {
                             out.table(
                                     List.of("ROW", "WHEN", "WHO", "FROM", "WHAT", "ON", "RESULT"),
                                     answer.getRowsList().stream().map(Tail::row).toList()));
+            if (lines > MOST_ROWS && answer.getRowsCount() == MOST_ROWS) {
+                output.shortened(
+                        "only the newest 1,000 rows are shown; davit audit export writes all");
+            }
             return ExitCode.OK;
         }
 

@@ -22,6 +22,9 @@ import picocli.CommandLine.Option;
         footer = {"  davit events --since 2h", "  davit events --cluster prod --since 7d"})
 final class EventsCommand implements Callable<Integer> {
 
+    /** The size at which the controller cuts an EventsResponse. */
+    private static final int MOST_EVENTS = 1_000;
+
     @Option(
             names = "--cluster",
             paramLabel = "CLUSTER",
@@ -54,6 +57,11 @@ final class EventsCommand implements Callable<Integer> {
                         out.table(
                                 List.of("WHEN", "KIND", "CLUSTER", "HOST", "WHO", "WHAT"),
                                 answer.getEventsList().stream().map(EventsCommand::row).toList()));
+        if (answer.getEventsCount() >= MOST_EVENTS) {
+            output.shortened(
+                    "only the newest 1,000 events are shown; narrow them with --cluster or"
+                            + " --since");
+        }
         return ExitCode.OK;
     }
 

@@ -22,6 +22,12 @@ final class OutputOptions {
         return format == Output.Format.json;
     }
 
+    /** Reports on standard error that the answer is incomplete, so that JSON stays valid. */
+    void shortened(String notice) {
+        command.commandLine().getErr().println(notice);
+        command.commandLine().getErr().flush();
+    }
+
     /** Where the answer of the command goes that has these options. */
     Output out() {
         return new Output(command.commandLine().getOut(), format);

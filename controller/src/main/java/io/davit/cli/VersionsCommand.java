@@ -13,7 +13,8 @@ import picocli.CommandLine.Mixin;
         name = "versions",
         description =
                 "Lists K3s versions by channel and minor version, each with the etcd that goes with"
-                        + " it, and who says so since when.",
+                        + " it, and who says so since when. Reads the newest 300 releases; a spec"
+                        + " can also name an older one.",
         footerHeading = "%nExamples:%n",
         footer = {"  davit versions", "  davit versions -o json"})
 final class VersionsCommand implements Callable<Integer> {

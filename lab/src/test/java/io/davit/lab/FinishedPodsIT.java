@@ -39,16 +39,6 @@ final class FinishedPodsIT {
                 "containers": [{"name": "c", "image": "rancher/mirrored-pause:3.6"}]}}}}
             """;
 
-    /** The kubelet rejects this Pod because of its node selector, so it ends in phase Failed. */
-    private static final String REJECTED =
-            """
-            {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "finished-%d"},
-             "spec": {"nodeName": "w1", "nodeSelector": {"no": "node"}, "restartPolicy": "Never",
-              "automountServiceAccountToken": false,
-              "containers": [{"name": "c", "image": "rancher/mirrored-pause:3.6",
-               "env": [{"name": "PADDING", "value": "%s"}]}]}}
-            """;
-
     /** Adds one rule of the host's owner, and 1.5 MB of rules like those of kube-proxy. */
     private static final String RULES =
             """
@@ -100,12 +90,24 @@ final class FinishedPodsIT {
             create(
                     cluster,
                     IntStream.range(first, Math.min(first + BATCH, FINISHED))
-                            .mapToObj(i -> REJECTED.formatted(i, "x".repeat(2_000)))
+                            .mapToObj(FinishedPodsIT::rejectedPod)
                             .toList());
         }
         await().atMost(PATIENCE)
                 .pollInterval(Duration.ofSeconds(20))
                 .until(() -> count(cluster, "Failed") == FINISHED);
+    }
+
+    /** The kubelet rejects this Pod because of its node selector, so it ends in phase Failed. */
+    private static String rejectedPod(int number) {
+        return """
+        {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "finished-%d"},
+         "spec": {"nodeName": "w1", "nodeSelector": {"no": "node"}, "restartPolicy": "Never",
+          "automountServiceAccountToken": false,
+          "containers": [{"name": "c", "image": "rancher/mirrored-pause:3.6",
+           "env": [{"name": "PADDING", "value": "%s"}]}]}}
+        """
+                .formatted(number, "x".repeat(2_000));
     }
 
     private static void create(ExampleCluster cluster, List<String> objects) throws IOException {

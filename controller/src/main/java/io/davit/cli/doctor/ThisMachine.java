@@ -1,5 +1,6 @@
 package io.davit.cli.doctor;
 
+import io.davit.common.SizeLimit;
 import io.davit.common.AtomicFiles;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,13 +20,13 @@ import java.util.concurrent.TimeUnit;
 /** The machine that the command runs on. */
 public final class ThisMachine implements Surroundings {
 
-    private static final int LONGEST = 4 << 20;
+    private static final SizeLimit LIMIT = SizeLimit.mebibytes(4);
     private static final int SECONDS = 5;
 
     @Override
     public Optional<String> text(String path) {
         try (var in = Files.newInputStream(Path.of(path))) {
-            return Optional.of(new String(in.readNBytes(LONGEST), StandardCharsets.UTF_8));
+            return Optional.of(LIMIT.readText(in, path));
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -59,7 +60,7 @@ public final class ThisMachine implements Surroundings {
                             .redirectError(ProcessBuilder.Redirect.DISCARD)
                             .redirectInput(Path.of("/dev/null").toFile())
                             .start();
-            byte[] answer = process.getInputStream().readNBytes(LONGEST);
+            byte[] answer = LIMIT.read(process.getInputStream(), "the output");
             if (!process.waitFor(SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 return Optional.empty();

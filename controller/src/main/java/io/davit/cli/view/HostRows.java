@@ -189,7 +189,7 @@ final class HostRows {
                                                         .formatted(
                                                                 entry.getValue(), entry.getKey()))
                                 .toList());
-        return listed.isEmpty() ? "" : " " + listed;
+        return listed.isEmpty() ? "" : " " + listed + (counts.size() > 2 ? ", …" : "");
     }
 
     private static String mark(State state, boolean critical) {

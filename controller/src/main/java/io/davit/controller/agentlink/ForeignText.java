@@ -25,7 +25,11 @@ final class ForeignText {
 
     private static String plain(String foreign, int longest, boolean severalLines) {
         var shown = new StringBuilder();
-        for (int i = 0; i < foreign.length() && shown.length() < longest; i++) {
+        for (int i = 0; i < foreign.length(); i++) {
+            if (shown.length() >= longest) {
+                shown.setLength(longest - 1);
+                return shown.append('…').toString();
+            }
             char c = foreign.charAt(i);
             if (isPlain(c) || (severalLines && (c == '\n' || c == '\t'))) {
                 shown.append(c);

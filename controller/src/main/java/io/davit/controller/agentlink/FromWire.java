@@ -1,5 +1,6 @@
 package io.davit.controller.agentlink;
 
+import java.util.ArrayList;
 import io.davit.common.Names;
 import io.davit.controller.observe.HostFacts;
 import io.davit.controller.observe.Observation;
@@ -235,6 +236,11 @@ final class FromWire {
     }
 
     static List<String> lines(List<String> lines) {
-        return lines.stream().limit(MOST_LINES).toList();
+        if (lines.size() <= MOST_LINES) {
+            return List.copyOf(lines);
+        }
+        var shown = new ArrayList<>(lines.subList(0, MOST_LINES - 1));
+        shown.add("… and %d more".formatted(lines.size() - shown.size()));
+        return List.copyOf(shown);
     }
 }

@@ -1,5 +1,6 @@
 package io.davit.controller.api;
 
+import io.davit.controller.audit.AuditRow;
 import io.davit.common.HostId;
 import io.davit.controller.access.Answers;
 import io.davit.controller.audit.AuditTrail;
@@ -63,11 +64,14 @@ final class Events {
         var events = new ArrayList<Event>();
         hosts(from, events);
         operations(from, events);
-        operators(from, events);
+        Predicate<Event> shown =
+                event ->
+                        (cluster.isEmpty() || event.getCluster().equals(cluster))
+                                && seen.test(event.getCluster());
+        operators(from, shown, events);
         var wanted =
                 events.stream()
-                        .filter(event -> cluster.isEmpty() || event.getCluster().equals(cluster))
-                        .filter(event -> seen.test(event.getCluster()))
+                        .filter(shown)
                         .sorted(
                                 Comparator.<Event>comparingLong(it -> it.getAt().getSeconds())
                                         .thenComparingInt(it -> it.getAt().getNanos()))
@@ -96,7 +100,7 @@ final class Events {
     }
 
     private void operations(Instant from, List<Event> events) {
-        for (OperationRecord operation : operations.list("", MOST)) {
+        for (OperationRecord operation : operations.list("", Integer.MAX_VALUE)) {
             if (!operation.startedAt().isBefore(from)) {
                 events.add(
                         event(
@@ -128,23 +132,26 @@ final class Events {
         return operation.state().name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
-    private void operators(Instant from, List<Event> events) {
-        for (var row : audit.newest(MOST)) {
-            if (row.at().isBefore(from)
-                    || !row.result().equals("ok")
-                    || !TOLD.matcher(row.method()).matches()) {
-                continue;
-            }
-            String what = row.method().substring(OPERATORS.length()).replace('/', ' ');
-            events.add(
-                    event(
-                                    row.at(),
-                                    "operator",
-                                    cluster(row.target()).orElse(""),
-                                    what.toLowerCase(Locale.ROOT) + " " + row.target())
-                            .setActor(row.actor())
-                            .build());
-        }
+    /** Filters before it limits, so that other rows cannot displace the wanted ones. */
+    private void operators(Instant from, Predicate<Event> shown, List<Event> events) {
+        audit.newestFirst()
+                .takeWhile(row -> !row.at().isBefore(from))
+                .filter(row -> row.result().equals("ok") && TOLD.matcher(row.method()).matches())
+                .map(this::operatorEvent)
+                .filter(shown)
+                .limit(MOST)
+                .forEach(events::add);
+    }
+
+    private Event operatorEvent(AuditRow row) {
+        String what = row.method().substring(OPERATORS.length()).replace('/', ' ');
+        return event(
+                        row.at(),
+                        "operator",
+                        cluster(row.target()).orElse(""),
+                        what.toLowerCase(Locale.ROOT) + " " + row.target())
+                .setActor(row.actor())
+                .build();
     }
 
     private Optional<String> cluster(String target) {

@@ -39,8 +39,6 @@ import java.util.regex.Pattern;
 /** Operations, for operators. */
 public final class OperationsService extends OperationsGrpc.OperationsImplBase {
 
-    private static final int MOST_LISTED = 200;
-
     /** What ends work, and begins none. */
     private static final Set<String> STOPPING = Set.of("Cancel", "Pause");
 
@@ -83,7 +81,7 @@ public final class OperationsService extends OperationsGrpc.OperationsImplBase {
                 () -> {
                     KnownClusters.require(store, request.getCluster(), Peer.current()::sees);
                     var answer = ListOperationsResponse.newBuilder();
-                    seen(request.getCluster(), Math.clamp(request.getLimit(), 1, MOST_LISTED))
+                    seen(request.getCluster(), Math.max(1, request.getLimit()))
                             .forEach(operation ->
                                     answer.addOperations(
                                             OperationMessages.operation(
@@ -177,7 +175,7 @@ public final class OperationsService extends OperationsGrpc.OperationsImplBase {
     private String require(String id) throws OperationRefusedException {
         if (!OPERATION_ID.matcher(id).matches()
                 || store.find(id).filter(it -> Peer.current().sees(it.cluster())).isEmpty()) {
-            var known = seen("", MOST_LISTED).stream().map(OperationRecord::id).toList();
+            var known = seen("", Integer.MAX_VALUE).stream().map(OperationRecord::id).toList();
             throw Answers.refusal(
                     Status.NOT_FOUND,
                     "there is no operation " + Names.printable(id) + Nearest.hint(id, known),
@@ -217,7 +215,7 @@ public final class OperationsService extends OperationsGrpc.OperationsImplBase {
         if (!id.isEmpty()) {
             return require(id);
         }
-        var newest = seen("", MOST_LISTED);
+        var newest = seen("", Integer.MAX_VALUE);
         return newest.stream()
                 .filter(operation -> operation.state() == OperationState.RUNNING)
                 .findFirst()

@@ -1,5 +1,6 @@
 package io.davit.controller.audit;
 
+import java.util.stream.Stream;
 import io.davit.controller.store.Reads;
 import io.davit.controller.store.Records;
 import java.util.List;
@@ -7,15 +8,30 @@ import java.util.List;
 /** The audit rows, for reading. */
 public final class AuditTrail {
 
+    private static final int PAGE = 1_000;
+
     private final Records records;
 
     public AuditTrail(Records records) {
         this.records = records;
     }
 
-    /** The newest, in no order that counts. */
+    /** Returns the newest rows, newest first. */
     public List<AuditRow> newest(int limit) {
         return records.newest(AuditChain.ROWS, limit).stream().map(Reads.Row::value).toList();
+    }
+
+    /** Returns all rows, newest first. Rows are read in pages as the stream is consumed. */
+    public Stream<AuditRow> newestFirst() {
+        return Stream.iterate(newest(PAGE), page -> !page.isEmpty(), this::before)
+                .flatMap(List::stream);
+    }
+
+    private List<AuditRow> before(List<AuditRow> page) {
+        long oldest = page.getLast().sequence();
+        return after(Math.max(0, oldest - 1 - PAGE), PAGE).reversed().stream()
+                .filter(row -> row.sequence() < oldest)
+                .toList();
     }
 
     /** Those behind this sequence number, oldest first. */

@@ -1,5 +1,6 @@
 package io.davit.controller.backup;
 
+import io.davit.common.SizeLimit;
 import io.davit.common.AtomicFiles;
 import io.davit.common.Secret;
 import io.davit.controller.disk.NewFile;
@@ -9,7 +10,6 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -233,7 +233,7 @@ final class BackupFile {
             if (objects.nextObject() instanceof PGPLiteralData literal) {
                 var tar = new TarArchiveInputStream(literal.getInputStream());
                 if (tar.getNextEntry() != null) {
-                    return new String(tar.readNBytes(most), StandardCharsets.UTF_8);
+                    return new SizeLimit(most).readText(tar, "the manifest");
                 }
             }
             throw new IOException("no file is in it");

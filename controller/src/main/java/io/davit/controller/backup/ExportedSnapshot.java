@@ -1,5 +1,6 @@
 package io.davit.controller.backup;
 
+import io.davit.common.SizeLimit;
 import io.davit.common.Secret;
 import io.davit.controller.clusterpki.EscrowImport;
 import io.davit.controller.clusterpki.MaterialCopy;
@@ -19,7 +20,7 @@ import java.util.TreeMap;
  */
 public record ExportedSnapshot(Snapshot snapshot, MaterialCopy material) {
 
-    private static final int LONGEST_FILE = 8 << 20;
+    private static final SizeLimit FILE_LIMIT = SizeLimit.mebibytes(8);
 
     /** Sees what is in an exported file. */
     public interface Reader {
@@ -50,7 +51,7 @@ public record ExportedSnapshot(Snapshot snapshot, MaterialCopy material) {
                         reader.files(files);
                         reader.snapshot(content);
                     } else {
-                        files.put(name, Secret.of(content.readNBytes(LONGEST_FILE)));
+                        files.put(name, Secret.of(FILE_LIMIT.read(content, name)));
                     }
                 });
     }

@@ -1,5 +1,6 @@
 package io.davit.controller.backup;
 
+import io.davit.common.SizeLimit;
 import io.davit.common.AtomicFiles;
 import io.davit.common.AtomicFiles.Ownership;
 import io.davit.common.Digests;
@@ -28,7 +29,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -167,10 +167,7 @@ public final class Restore {
                         if (!name.equals(Manifest.NAME)) {
                             throw new IOException("its first file is not " + Manifest.NAME);
                         }
-                        text.add(
-                                new String(
-                                        content.readNBytes(LARGEST_MANIFEST),
-                                        StandardCharsets.UTF_8));
+                        text.add(new SizeLimit(LARGEST_MANIFEST).readText(content, name));
                     } else if (found.put(name, measured(content, OutputStream.nullOutputStream()))
                             != null) {
                         throw new IOException("it contains " + name + " twice");

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * jdk.http.auth.tunneling.disabledSchemes}, as {@code bin/davit} does.
  *
  * <p>It trusts the operating system's CA bundle, like curl and K3s, and reads the bundle again when
- * it changes. The Java runtime's own CAs apply only on a machine without a bundle.
+ * it changes. Without a bundle, plain HTTP still works.
  */
 public final class InternetClient {
 

@@ -1,5 +1,6 @@
 package io.davit.controller.internet;
 
+import java.security.InvalidAlgorithmParameterException;
 import io.davit.common.Names;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
@@ -34,15 +35,15 @@ public record TlsFailure(String message, boolean permanent) {
                     "has expired or is not valid yet; check this machine's clock, or renew the"
                             + " certificate");
         }
+        // An empty trust store is reported as an invalid parameter.
         if (has(causes, CertPathBuilderException.class)
-                || has(causes, CertPathValidatorException.class)) {
+                || has(causes, CertPathValidatorException.class)
+                || (trusted.isEmpty() && has(causes, InvalidAlgorithmParameterException.class))) {
             return rejected(
-                    "is not signed by a CA in "
-                            + trusted.map(it -> it.file() + "; " + it.remedy())
-                                    .orElse(
-                                            "the Java runtime, and this machine has no CA bundle;"
-                                                + " install ca-certificates, or set"
-                                                + " SSL_CERT_FILE"));
+                    trusted.map(it -> "is not signed by a CA in " + it.file() + "; " + it.remedy())
+                            .orElse(
+                                    "cannot be verified, because this machine has no CA bundle;"
+                                            + " install ca-certificates, or set SSL_CERT_FILE"));
         }
         String detail = Names.printable(String.valueOf(causes.getLast().getMessage()));
         if (has(causes, CertificateException.class)) {

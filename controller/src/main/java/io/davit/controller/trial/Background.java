@@ -1,5 +1,6 @@
 package io.davit.controller.trial;
 
+import io.davit.common.SizeLimit;
 import io.davit.common.Names;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,8 +30,7 @@ final class Background {
     private static final List<String> AS_NOBODY =
             List.of("setpriv", "--reuid", NOBODY, "--regid", NOBODY, "--clear-groups", "--");
 
-    private static final int LONGEST_ANSWER = 1 << 20;
-    private static final int LONGEST_CAUSE = 300;
+    private static final SizeLimit OUTPUT_LIMIT = SizeLimit.mebibytes(1);
 
     private final Path folder;
     private final Path logs;
@@ -82,7 +82,7 @@ final class Background {
                 throw new IOException(argv.getFirst() + ": " + lastWord(argv.getFirst()));
             }
             try (var in = Files.newInputStream(answer)) {
-                return new String(in.readNBytes(LONGEST_ANSWER), StandardCharsets.UTF_8);
+                return OUTPUT_LIMIT.readText(in, "the output of " + argv.getFirst());
             }
         } finally {
             end(process);
@@ -120,7 +120,7 @@ final class Background {
                                     line.startsWith("panic: ") || line.startsWith("Error: "))
                             .findFirst()
                             .orElse(said.isEmpty() ? "it says nothing" : said.getLast());
-            return Names.printable(why.substring(0, Math.min(why.length(), LONGEST_CAUSE)));
+            return Names.printable(why);
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.davit.controller.upgrade;
 
+import io.davit.common.SizeLimit;
 import io.davit.common.DavitVersion;
 import io.davit.common.Digests;
 import io.davit.common.Names;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
@@ -21,7 +21,7 @@ final class PackageReader {
 
     private static final int MOST_ENTRIES = 5_000;
     private static final long LONGEST_WHOLE = 1024L << 20;
-    private static final int LONGEST_SUMS = 2 << 20;
+    private static final SizeLimit SUMS = SizeLimit.mebibytes(2);
     private static final int ELF_HEAD = 20;
     private static final byte[] ELF = {0x7f, 'E', 'L', 'F'};
     private static final int AMD64 = 0x3e;
@@ -61,9 +61,8 @@ final class PackageReader {
 
     private void take(String name, InputStream in) throws IOException {
         switch (name) {
-            case "VERSION" ->
-                    version = new String(in.readNBytes(100), StandardCharsets.US_ASCII).strip();
-            case "SHA256SUMS" -> sums = Digests.sha256Hex(in.readNBytes(LONGEST_SUMS));
+            case "VERSION" -> version = new SizeLimit(100).readText(in, name).strip();
+            case "SHA256SUMS" -> sums = Digests.sha256Hex(SUMS.read(in, name));
             case "runtime/bin/java" -> arch = arch(in.readNBytes(ELF_HEAD));
             default -> {
                 // looked at by the agents

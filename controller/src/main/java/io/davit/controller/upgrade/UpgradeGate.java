@@ -84,9 +84,10 @@ final class UpgradeGate {
 
     /** The first of what is wrong, in one line. */
     private static String firstFindings(ClusterCondition condition) {
+        int more = condition.findings().size() - 3;
         return condition.findings().stream()
                 .limit(3)
                 .map(Finding::text)
-                .collect(Collectors.joining("; "));
+                .collect(Collectors.joining("; ", "", more > 0 ? "; and " + more + " more" : ""));
     }
 }

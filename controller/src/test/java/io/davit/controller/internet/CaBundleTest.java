@@ -1,5 +1,8 @@
 package io.davit.controller.internet;
 
+import java.net.http.HttpClient;
+import java.util.Optional;
+import io.davit.common.JavaTls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -108,5 +111,18 @@ final class CaBundleTest {
                 .map(CaBundle::file)
                 .contains(bundle());
         assertThat(CaBundle.ofSystem(Map.of("SSL_CERT_FILE", ""), List.of(missing))).isEmpty();
+    }
+
+    @Test
+    void reportsAMachineWithoutAnyCa() throws Exception {
+        try (var server = new PrivateCaServer();
+                var client =
+                        HttpClient.newBuilder().sslContext(JavaTls.client(List.of())).build()) {
+            var request = HttpRequest.newBuilder(server.uri()).build();
+            var thrown = catchThrowable(() -> client.send(request, BodyHandlers.discarding()));
+
+            assertThat(TlsFailure.of(thrown, Optional.empty()).orElseThrow().message())
+                    .contains("this machine has no CA bundle; install ca-certificates");
+        }
     }
 }

@@ -49,6 +49,8 @@ final class JournalLine {
     private static void append(StringBuilder line, String text) {
         for (int i = 0; i < text.length(); i++) {
             if (line.length() >= LONGEST) {
+                line.setLength(LONGEST - 1);
+                line.append('…');
                 return;
             }
             char c = text.charAt(i);

@@ -40,7 +40,7 @@ final class PendingReboot {
         try {
             if (files.status(REQUIRED).isPresent()) {
                 var packages = packages();
-                causes.addAll(packages.isEmpty() ? List.of(REQUIRED + " is there") : packages);
+                causes.addAll(packages.isEmpty() ? List.of(REQUIRED + " is there") : few(packages));
             }
             var modules = files.list(MODULES);
             if (!kernel.isEmpty() && !modules.isEmpty() && !modules.contains(kernel)) {
@@ -52,6 +52,15 @@ final class PendingReboot {
         return causes;
     }
 
+    private static List<String> few(List<String> packages) {
+        if (packages.size() <= MOST_PACKAGES) {
+            return packages;
+        }
+        var shown = new ArrayList<>(packages.subList(0, MOST_PACKAGES - 1));
+        shown.add("%d more packages".formatted(packages.size() - shown.size()));
+        return shown;
+    }
+
     private List<String> packages() throws IOException {
         String file = REQUIRED + ".pkgs";
         return files.status(file).isEmpty()
@@ -61,7 +70,6 @@ final class PendingReboot {
                         .map(line -> Printable.line(line.strip(), 100))
                         .filter(line -> !line.isEmpty())
                         .distinct()
-                        .limit(MOST_PACKAGES)
                         .toList();
     }
 }

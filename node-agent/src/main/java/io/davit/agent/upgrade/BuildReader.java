@@ -186,7 +186,8 @@ final class BuildReader {
                                             difference.stream().map(name -> safe(name) + " more"),
                                             missing.stream().map(name -> safe(name) + " missing"))
                                     .limit(3)
-                                    .toList());
+                                    .toList()
+                            + (difference.size() + missing.size() > 3 ? " …" : ""));
         }
         for (var file : wanted.entrySet()) {
             if (!FileDigest.of(tree.resolve(file.getKey())).equals(file.getValue())) {

@@ -28,6 +28,7 @@ final class JournalLineTest {
     @Test
     void staysBelowABound() {
         assertThat(line("x".repeat(100_000), null).length()).isLessThan(2100);
+        assertThat(line("x".repeat(100_000), null).strip()).endsWith("…");
     }
 
     @Test

@@ -151,6 +151,13 @@ final class RebootTest {
         assertThat(because()).startsWith("libc6", "linux-base").hasSize(3);
     }
 
+    @Test
+    void aLongListOfPackagesSaysHowManyAreLeftOut() throws Exception {
+        harness.host.write("/run/reboot-required", "");
+        harness.host.write("/run/reboot-required.pkgs", "a\nb\nc\nd\ne\nf\ng\nh\ni\nj\n");
+        assertThat(because()).containsSubsequence("a", "g", "3 more packages");
+    }
+
     private List<String> because() {
         return harness.engine().observe().getFacts().getRebootBecauseList();
     }

@@ -138,6 +138,9 @@ public final class FakeTransientUnits implements TransientUnits {
                 yield refusal.isEmpty() ? ok("") : new Finished(1, refusal, "");
             }
             case "/usr/sbin/iptables-save" -> {
+                if (!argv.contains("--file")) {
+                    yield ok(rules);
+                }
                 Files.writeString(Path.of(last), rules);
                 yield ok("");
             }
