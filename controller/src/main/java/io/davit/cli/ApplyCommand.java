@@ -55,6 +55,7 @@ final class ApplyCommand implements Callable<Integer> {
                         .setFileName(spec.fileName())
                         .setAllowDowntime(downtime.isAllowed())
                         .setForceDrain(removal.forceDrain())
+                        .setEraseVolumes(removal.eraseVolumes())
                         .addAllUnreachable(removal.unreachable())
                         .setRotateCredentials(spec.rotateCredentials())
                         .setRotateAgentToken(spec.rotateAgentToken())

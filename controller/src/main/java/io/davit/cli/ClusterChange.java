@@ -44,6 +44,9 @@ record ClusterChange(
             if (!approved && !Confirmation.ofChange(out, plan, word, option)) {
                 return ExitCode.FAILED;
             }
+            if (approved && plan.getConcernsCount() > 0 && !out.json()) {
+                out.line(PlanText.concerns(plan));
+            }
             var removals = plan.getRemovalsList().stream().map(Removal::getHostId).toList();
             answer = call.ask(plan.getDigest(), removals);
         }

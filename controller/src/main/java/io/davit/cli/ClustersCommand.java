@@ -124,8 +124,9 @@ final class ClustersCommand implements Callable<Integer> {
             @Option(
                     names = "--destroy-data",
                     description =
-                            "Destroy etcd's and k3s' data on the disks, and the cluster's keys and"
-                                    + " tokens at the controller.")
+                            "Erase etcd's and k3s' data on the disks, including local"
+                                    + " PersistentVolumes, and the cluster's keys, tokens and etcd"
+                                    + " snapshots at the controller.")
             private boolean destroy;
         }
 

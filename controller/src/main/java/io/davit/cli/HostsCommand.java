@@ -210,6 +210,7 @@ final class HostsCommand implements Callable<Integer> {
                             .addAllHosts(hosts)
                             .setAllowDowntime(downtime.isAllowed())
                             .setForceDrain(removals.forceDrain())
+                            .setEraseVolumes(removals.eraseVolumes())
                             .addAllUnreachable(removals.unreachable())
                             .build();
             return new ClusterChange(

@@ -36,6 +36,7 @@ final class PlanCommand implements Callable<Integer> {
                         .setFileName(spec.fileName())
                         .setAllowDowntime(downtime.isAllowed())
                         .setForceDrain(removal.forceDrain())
+                        .setEraseVolumes(removal.eraseVolumes())
                         .addAllUnreachable(removal.unreachable())
                         .setRotateCredentials(spec.rotateCredentials())
                         .setRotateAgentToken(spec.rotateAgentToken())

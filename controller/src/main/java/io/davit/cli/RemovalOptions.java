@@ -24,6 +24,14 @@ final class RemovalOptions {
     private boolean forceDrain;
 
     @Option(
+            names = "--erase-volumes",
+            description =
+                    "Erase the local PersistentVolumes under /var/lib/rancher on the nodes that are"
+                        + " removed, whatever their reclaim policy. Without this option they stay"
+                        + " on the hosts' disks. --yes does not imply it.")
+    private boolean eraseVolumes;
+
+    @Option(
             names = "--unreachable",
             paramLabel = "NAME",
             description =
@@ -37,6 +45,10 @@ final class RemovalOptions {
 
     boolean forceDrain() {
         return forceDrain;
+    }
+
+    boolean eraseVolumes() {
+        return eraseVolumes;
     }
 
     List<String> unreachable() {

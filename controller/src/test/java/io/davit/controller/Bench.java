@@ -147,6 +147,7 @@ public final class Bench {
                 new Approval(
                         allowDowntime,
                         false,
+                        false,
                         unreachable,
                         takeDown,
                         only,

@@ -45,6 +45,7 @@ public final class PlanText {
         if (plan.getRemovalsCount() > 0) {
             text.append('\n').append(removals(plan));
         }
+        text.append(VolumesText.of(plan.getVolumesList()));
         steps(plan, text);
         plan.getAwayList()
                 .forEach(host ->
@@ -64,12 +65,11 @@ public final class PlanText {
         return text.toString();
     }
 
-    /**
-     * Which machines get what the cluster knows, and all warnings; empty where there is neither.
-     */
+    /** Returns the new bindings, the affected volumes and all warnings; empty if there are none. */
     public static String notices(Plan plan) {
         var text = new StringBuilder();
         bindings(plan, text);
+        text.append(VolumesText.of(plan.getVolumesList()));
         warnings(plan, text);
         return text.toString().strip();
     }
@@ -116,10 +116,7 @@ public final class PlanText {
     public static String removals(Plan plan) {
         return removals(plan, false, "Hosts that will be removed\n")
                 + removals(
-                        plan,
-                        true,
-                        "Nodes that will be emptied and removed, with their local data; their hosts"
-                                + " stay\n");
+                        plan, true, "Nodes that will be emptied and removed; their hosts stay\n");
     }
 
     private static String removals(Plan plan, boolean stay, String heading) {

@@ -2,6 +2,7 @@ package io.davit.controller.agentlink;
 
 import java.util.ArrayList;
 import io.davit.common.Names;
+import io.davit.controller.observe.AgentFeature;
 import io.davit.controller.observe.HostFacts;
 import io.davit.controller.observe.Observation;
 import io.davit.controller.observe.RoleInventory;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * What agents say, as our own types. {@link MessageLimit} has seen to it that texts are in plain
@@ -30,7 +32,18 @@ final class FromWire {
                 ForeignTime.instant(message.getObservedAtMs()),
                 facts(message.getFacts()),
                 roles,
-                message.getWithoutSecretDigests());
+                message.getWithoutSecretDigests(),
+                message.getFeaturesList().stream()
+                        .flatMap(it -> feature(it).stream())
+                        .collect(Collectors.toSet()));
+    }
+
+    private static Optional<AgentFeature> feature(io.davit.proto.agent.v1.AgentFeature feature) {
+        return switch (feature) {
+            case AGENT_FEATURE_KEEPS_VOLUMES -> Optional.of(AgentFeature.KEEPS_VOLUMES);
+            case AGENT_FEATURE_PAGES_NODES -> Optional.of(AgentFeature.PAGES_NODES);
+            case AGENT_FEATURE_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();
+        };
     }
 
     static HostFacts facts(io.davit.proto.agent.v1.HostFacts message) {

@@ -28,7 +28,17 @@ final class ProbeFromWire {
 
     private ProbeFromWire() {}
 
+    /** A reading with too many entries fails, because a plan must not rest on part of a list. */
     static ProbeReading reading(io.davit.proto.agent.v1.ProbeReading message) {
+        long entries = ForeignMessage.elements(message.getDetails());
+        if (entries > MOST_ENTRIES) {
+            return new ProbeReading(
+                    message.getRole(),
+                    message.getProbe(),
+                    false,
+                    "the reply has %d entries; the limit is %d".formatted(entries, MOST_ENTRIES),
+                    ProbeDetails.NONE);
+        }
         return new ProbeReading(
                 message.getRole(),
                 message.getProbe(),
@@ -75,7 +85,8 @@ final class ProbeFromWire {
                                                     Names.printable(it.getLabelsAndTaints()),
                                                     Names.printable(it.getReady()),
                                                     Names.printable(it.getKubeletVersion())),
-                                    it -> !it.name().isEmpty() && !it.uid().isEmpty()));
+                                    it -> !it.name().isEmpty() && !it.uid().isEmpty()),
+                            message.getNodeStates().getNextPage());
             case WORKLOADS ->
                     new ProbeDetails.Workloads(
                             entries(
@@ -93,6 +104,9 @@ final class ProbeFromWire {
             case WEBHOOKS -> ClusterFromWire.webhooks(message.getWebhooks());
             case PACKAGED_CHARTS -> ClusterFromWire.packagedCharts(message.getPackagedCharts());
             case HELD_PODS -> ClusterFromWire.heldPods(message.getHeldPods());
+            case PERSISTENT_VOLUMES ->
+                    VolumesFromWire.persistentVolumes(message.getPersistentVolumes());
+            case LOCAL_DATA -> VolumesFromWire.localData(message.getLocalData());
             case LOG_LINES ->
                     new ProbeDetails.LogLines(FromWire.lines(message.getLogLines().getLinesList()));
             case KIND_NOT_SET -> ProbeDetails.NONE;

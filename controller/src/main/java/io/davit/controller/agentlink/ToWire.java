@@ -83,6 +83,7 @@ final class ToWire {
             case AgentWork.RemoveRole work ->
                     step.setRemoveRole(
                             RemoveRole.newBuilder()
+                                    .setEraseVolumes(work.eraseVolumes())
                                     .setWholeCluster(work.wholeCluster())
                                     .setData(
                                             switch (work.data()) {

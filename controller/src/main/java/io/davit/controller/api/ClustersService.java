@@ -92,10 +92,11 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                             new Request.Apply(
                                     request.getSpecYaml().toByteArray(),
                                     new Approval(
-                                            request.getAllowDowntime(),
-                                            request.getForceDrain(),
-                                            names(request.getUnreachableList()),
-                                            Optional.empty()),
+                                                    request.getAllowDowntime(),
+                                                    request.getForceDrain(),
+                                                    names(request.getUnreachableList()),
+                                                    Optional.empty())
+                                            .erasingVolumes(request.getEraseVolumes()),
                                     Set.of(),
                                     CredentialRotation.of(
                                             request.getRotateCredentials(),
@@ -132,10 +133,11 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                         new Request.Apply(
                                 request.getSpecYaml().toByteArray(),
                                 new Approval(
-                                        request.getAllowDowntime(),
-                                        request.getForceDrain(),
-                                        names(request.getUnreachableList()),
-                                        Optional.empty()),
+                                                request.getAllowDowntime(),
+                                                request.getForceDrain(),
+                                                names(request.getUnreachableList()),
+                                                Optional.empty())
+                                        .erasingVolumes(request.getEraseVolumes()),
                                 Set.copyOf(request.getRemovalsList()),
                                 CredentialRotation.of(
                                         request.getRotateCredentials(),
@@ -176,6 +178,7 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                             hosts,
                             request.getAllowDowntime(),
                             request.getForceDrain(),
+                            request.getEraseVolumes(),
                             names(request.getUnreachableList()),
                             Set.copyOf(request.getRemovalsList()));
                 });

@@ -12,6 +12,7 @@ import io.davit.controller.spec.VersionNotes;
 import io.davit.proto.operator.v1.BindingView;
 import io.davit.proto.operator.v1.Blocker;
 import io.davit.proto.operator.v1.ChangeResponse;
+import io.davit.proto.operator.v1.LocalVolume;
 import io.davit.proto.operator.v1.Plan;
 import io.davit.proto.operator.v1.PlannedStep;
 import io.davit.proto.operator.v1.Problem;
@@ -61,6 +62,7 @@ public final class PlanMessages {
                                         .setNodeUid(removal.nodeUid())
                                         .setUnreachable(removal.unreachable())
                                         .setStays(removal.stays())));
+        plan.volumes().forEach(volume -> message.addVolumes(volume(volume)));
         changes.forEach(change ->
                 message.addChangesBuilder()
                         .setPath(change.path())
@@ -164,6 +166,21 @@ public final class PlanMessages {
                 step.work() instanceof AgentWork.WriteFile write
                         && !write.previousDigest().isEmpty();
         return replaces && step.effect() == Effect.NONE ? "change" : step.effect().text();
+    }
+
+    private static LocalVolume volume(io.davit.controller.plan.LocalVolume volume) {
+        var message =
+                LocalVolume.newBuilder()
+                        .setHost(volume.host())
+                        .setPath(volume.path())
+                        .setName(volume.name())
+                        .setClaim(volume.claim())
+                        .setReclaimPolicy(volume.reclaimPolicy())
+                        .setCapacity(volume.capacity())
+                        .setUsedIsPartial(volume.usedIsPartial())
+                        .setFate(volume.fate().text());
+        volume.usedBytes().ifPresent(message::setUsedBytes);
+        return message.build();
     }
 
     public static Blocker blocker(io.davit.controller.plan.Blocker blocker) {

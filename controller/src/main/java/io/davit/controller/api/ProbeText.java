@@ -2,6 +2,7 @@ package io.davit.controller.api;
 
 import io.davit.controller.health.ProbeDetails;
 import io.davit.controller.health.ProbeDetails.NodeReady;
+import io.davit.controller.observe.NodeState;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -39,6 +40,12 @@ final class ProbeText {
             case ProbeDetails.NodeConditions nodes -> {
                 var conditions = new TreeMap<String, String>();
                 nodes.ready().forEach((name, ready) -> conditions.put(name, words(ready)));
+                if (conditions.size() >= NodeState.UNPAGED_LIMIT) {
+                    conditions.put(
+                            "(limit)",
+                            "only the first %d nodes are listed"
+                                    .formatted(NodeState.UNPAGED_LIMIT));
+                }
                 yield conditions;
             }
             case ProbeDetails.Workloads workloads -> {
@@ -54,7 +61,7 @@ final class ProbeText {
             }
             // nobody watches these: they are asked for one purpose
             case ProbeDetails.EtcdMember _,
-                    ProbeDetails.NodeStates _,
+                    ProbeDetails.Page _,
                     ProbeDetails.RequestedApis _,
                     ProbeDetails.Webhooks _,
                     ProbeDetails.PackagedCharts _,

@@ -256,10 +256,11 @@ public final class ClusterLifecycle {
             case Request.TakeDown down -> Approval.toTakeDown(down.data(), down.unreachable());
             case Request.RemoveHosts remove ->
                     Approval.toRemove(
-                            remove.hosts(),
-                            remove.allowDowntime(),
-                            remove.forceDrain(),
-                            remove.unreachable());
+                                    remove.hosts(),
+                                    remove.allowDowntime(),
+                                    remove.forceDrain(),
+                                    remove.unreachable())
+                            .erasingVolumes(remove.eraseVolumes());
             case Request.JoinPool join -> Approval.toJoin(join.hosts());
             case Request.StepIn stepIn -> Approval.toStepIn(stepIn.host());
             case Request.RenewCertificates _ -> Approval.toRenewCertificates();
@@ -331,7 +332,8 @@ public final class ClusterLifecycle {
         return preflight.look(
                 plan.with(checks.refusals(plan), List.of(), List.of()),
                 wanted.spec(),
-                wanted.bindings());
+                wanted.bindings(),
+                approval);
     }
 
     private static void refuseIfBlocked(Request request, Plan plan) throws AnsweredException {

@@ -65,6 +65,7 @@ public sealed interface Request {
             Set<String> hosts,
             boolean allowDowntime,
             boolean forceDrain,
+            boolean eraseVolumes,
             Set<String> unreachable,
             Set<String> removals)
             implements Request {

@@ -16,6 +16,7 @@ import io.davit.controller.enroll.Retirement;
 import io.davit.controller.execute.Timer;
 import io.davit.controller.execute.Timer.Moment;
 import io.davit.controller.health.EventLog;
+import io.davit.controller.observe.AgentFeature;
 import io.davit.controller.observe.ObservedHost;
 import io.davit.controller.plan.AgentWork.Disposal;
 import io.davit.controller.plan.AgentWork.RemoveRole;
@@ -41,7 +42,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Only a host that was given up as a worker, and of which a person approved then that its
  *       data are destroyed. Others are left as they are, and may stay connected.
  *   <li>It is observed. Where it has the worker role, one step ends it: unit, pods, files, data.
- *       The step names the HostId that was approved.
+ *       The step names the HostId that was approved. It never erases volumes: an agent that cannot
+ *       keep them gets a step that keeps all data.
  *   <li>A host without the role is wiped; that is stored. It is looked at again when it has been
  *       away: its disk may be an older one.
  *   <li>A failure is told, and tried again after a pause.
@@ -119,16 +121,19 @@ public final class RetiredHosts implements AutoCloseable {
     }
 
     private void lookAt(HostId host) throws InterruptedException {
+        ObservedHost seen;
         try {
-            var seen = agents.observe(host, OBSERVE);
-            if (!seen.role(WORKER).installed()) {
-                settle(host, "nothing of its cluster is left on it");
-                return;
-            }
+            seen = agents.observe(host, OBSERVE);
         } catch (HostAwayException e) {
             return; // it comes back, and is looked at then
         }
-        wipe(host);
+        if (seen.role(WORKER).installed()) {
+            wipe(
+                    host,
+                    seen.supports(AgentFeature.KEEPS_VOLUMES) ? Disposal.DESTROY : Disposal.KEEP);
+        } else {
+            settle(host, "the worker role is no longer installed on the host");
+        }
     }
 
     private void settle(HostId host, String text) {
@@ -142,7 +147,7 @@ public final class RetiredHosts implements AutoCloseable {
         }
     }
 
-    private void wipe(HostId host) throws InterruptedException {
+    private void wipe(HostId host, Disposal data) throws InterruptedException {
         var ended = new Ended();
         var end =
                 agents.execute(
@@ -151,7 +156,7 @@ public final class RetiredHosts implements AutoCloseable {
                                 ids.next(),
                                 epoch.number(),
                                 epoch.nextOperationSequence(),
-                                List.of(command(host))),
+                                List.of(command(host, data))),
                         ended);
         var outcome =
                 switch (end) {
@@ -162,30 +167,34 @@ public final class RetiredHosts implements AutoCloseable {
                                     new StepOutcome.Blocked(refused.why(), "see its log"));
                 };
         outcome.ifPresentOrElse(
-                it -> told(host, it), () -> failed(host, "its agent gave no result"));
+                it -> told(host, data, it), () -> failed(host, "its agent gave no result"));
     }
 
-    private static Command command(HostId host) {
+    private static Command command(HostId host, Disposal data) {
         return new Command(
                 "retired/" + WORKER + "/remove",
                 1,
                 WORKER,
-                "it was given up, and a person has approved that its data are destroyed",
+                "the host was force-removed from its cluster",
                 Deadlines.REMOVE,
-                new RemoveRole(new Ref.Known(host.value()), Disposal.DESTROY, false),
+                new RemoveRole(new Ref.Known(host.value()), data, false, false),
                 Optional.empty());
     }
 
-    private void told(HostId host, StepOutcome outcome) {
+    private void told(HostId host, Disposal data, StepOutcome outcome) {
         switch (outcome) {
             case StepOutcome.Changed _, StepOutcome.Unchanged _ -> {
                 var was = hosts.retirement(host);
                 settle(
                         host,
-                        "what it ran as %s of cluster %s has ended, and its data are destroyed"
+                        "removed worker %s of cluster %s from the host; %s"
                                 .formatted(
                                         was.map(Retirement::name).orElse("?"),
-                                        was.map(Retirement::cluster).orElse("?")));
+                                        was.map(Retirement::cluster).orElse("?"),
+                                        data == Disposal.DESTROY
+                                                ? "any local volumes remain in /var/lib/rancher"
+                                                : "its agent is too old to keep only the volumes,"
+                                                        + " so all of /var/lib/rancher remains"));
             }
             case StepOutcome.Retry retry -> failed(host, retry.why());
             case StepOutcome.Blocked blocked ->

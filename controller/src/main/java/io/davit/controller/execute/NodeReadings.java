@@ -3,8 +3,11 @@ package io.davit.controller.execute;
 import io.davit.common.HostId;
 import io.davit.controller.agentlink.Agents;
 import io.davit.controller.agentlink.HostAwayException;
+import io.davit.controller.agentlink.PagedList;
 import io.davit.controller.health.ProbeDetails.NodeStates;
 import io.davit.controller.health.Watched;
+import io.davit.controller.observe.AgentFeature;
+import io.davit.controller.observe.NodeState;
 import io.davit.controller.observe.ObservedCluster;
 import io.davit.controller.observe.ObservedHost;
 import io.davit.controller.observe.RoleInventory.UnitState;
@@ -18,7 +21,8 @@ import java.util.Optional;
 final class NodeReadings {
 
     private static final String ROLE = Role.CONTROL_PLANE.text();
-    private static final ProbeCall PROBE = ProbeCall.of(Watched.NODE_STATES);
+    private static final PagedList<NodeStates, NodeState> PAGES =
+            new PagedList<>(Watched.NODE_PAGE, NodeStates.class, NodeStates::nodes);
 
     private final Agents agents;
 
@@ -27,34 +31,50 @@ final class NodeReadings {
     }
 
     /**
-     * Unchanged where no server can tell.
+     * Returns the observation with the nodes, or unchanged if no server responds. A list from an
+     * older agent that may be cut is used only if no server has a complete one.
      *
      * @param servers those that the controller made servers; who only says so is not asked
      */
     ObservedCluster readInto(ObservedCluster observed, List<HostId> servers, Duration patience)
             throws InterruptedException {
+        var best = observed;
         for (HostId id : servers) {
             var host = observed.host(id).filter(NodeReadings::serves);
-            if (host.isPresent()) {
-                var nodes = ask(host.get(), patience);
-                if (nodes.isPresent()) {
-                    return observed.withNodes(nodes.get().nodes());
+            if (host.isEmpty()) {
+                continue;
+            }
+            boolean paged = host.get().supports(AgentFeature.PAGES_NODES);
+            var nodes = paged ? pages(id, patience) : unpaged(id, patience);
+            if (nodes.isPresent()) {
+                if (paged || nodes.get().size() < NodeState.UNPAGED_LIMIT) {
+                    return observed.withNodes(nodes.get());
                 }
+                best = observed.withNodes(nodes.get()).withNodesCut();
             }
         }
-        return observed;
+        return best;
     }
 
     private static boolean serves(ObservedHost host) {
         return host.connected() && host.role(ROLE).unit("k3s").map(UnitState::active).orElse(false);
     }
 
-    private Optional<NodeStates> ask(ObservedHost server, Duration patience)
+    private Optional<List<NodeState>> pages(HostId server, Duration patience)
             throws InterruptedException {
         try {
-            var reading = agents.probe(server.hostId(), ROLE, PROBE, patience);
-            return reading.ok() && reading.details() instanceof NodeStates nodes
-                    ? Optional.of(nodes)
+            return Optional.of(PAGES.read(agents, server, ROLE, patience));
+        } catch (PagedList.IncompleteException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<List<NodeState>> unpaged(HostId server, Duration patience)
+            throws InterruptedException {
+        try {
+            var reading = agents.probe(server, ROLE, ProbeCall.of(Watched.NODE_STATES), patience);
+            return reading.ok() && reading.details() instanceof NodeStates list
+                    ? Optional.of(list.nodes())
                     : Optional.empty();
         } catch (HostAwayException e) {
             return Optional.empty();

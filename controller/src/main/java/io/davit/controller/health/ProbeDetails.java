@@ -99,17 +99,73 @@ public sealed interface ProbeDetails {
         }
     }
 
-    /** The condition Ready of all nodes, by their names. */
+    /** The Ready condition of the first {@link NodeState#UNPAGED_LIMIT} nodes, by name. */
     record NodeConditions(SortedMap<String, NodeReady> ready) implements ProbeDetails {
         public NodeConditions {
             ready = Collections.unmodifiableSortedMap(new TreeMap<>(ready));
         }
     }
 
-    /** What Davit changes of the nodes. */
-    record NodeStates(List<NodeState> nodes) implements ProbeDetails {
+    /** One page of a list. */
+    sealed interface Page extends ProbeDetails {
+
+        /** Returns the argument "page" that requests the next page; empty on the last page. */
+        String nextPage();
+    }
+
+    /** Nodes, with the fields that Davit changes. */
+    record NodeStates(List<NodeState> nodes, String nextPage) implements Page {
         public NodeStates {
             nodes = List.copyOf(nodes);
+        }
+    }
+
+    /** The cluster's PersistentVolumes of type local or hostPath. */
+    record PersistentVolumes(List<PersistentVolume> volumes, String nextPage) implements Page {
+        public PersistentVolumes {
+            volumes = List.copyOf(volumes);
+        }
+    }
+
+    /**
+     * A PersistentVolume that is a directory on a host.
+     *
+     * @param node empty if its affinity does not name exactly one node
+     * @param claim "shop/data-db-0"; empty if it was never claimed
+     * @param capacity "10Gi"
+     * @param ephemeral a Pod owns the claim, so Kubernetes deletes the claim with the Pod
+     */
+    record PersistentVolume(
+            String name,
+            String path,
+            String node,
+            String claim,
+            String reclaimPolicy,
+            String capacity,
+            boolean ephemeral) {}
+
+    /** The user data that an agent found on its host's disk. */
+    record LocalData(List<LocalPath> paths, String nextPage) implements Page {
+        public LocalData {
+            paths = List.copyOf(paths);
+        }
+    }
+
+    /**
+     * A file or directory with user data.
+     *
+     * @param sizeIsPartial the agent could not count every file
+     */
+    record LocalPath(String path, Kind kind, long sizeBytes, boolean sizeIsPartial) {
+
+        /** What the removal of the role does with it. */
+        public enum Kind {
+            /** Kept, unless the step erases volumes. */
+            VOLUME,
+            /** Deleted with the service's own files. */
+            ADDED_FILE,
+            /** Never touched. */
+            EXTERNAL
         }
     }
 

@@ -44,8 +44,17 @@ public final class Watched {
     /** Asked of etcd: what a member says of itself and of the others. */
     public static final String MEMBER = "member";
 
-    /** Asked of a server: the cluster's Node objects. */
+    /** Asked of a server with an older agent: the cluster's first 1,000 Node objects. */
     public static final String NODE_STATES = "node-states";
+
+    /** Asked of a server, page by page: the cluster's Node objects. */
+    public static final String NODE_PAGE = "node-page";
+
+    /** Asked of a server, page by page: the PersistentVolumes of type local or hostPath. */
+    public static final String PERSISTENT_VOLUMES = "persistent-volumes";
+
+    /** Asked of a host, page by page: the user data in the directories of a role. */
+    public static final String LOCAL_DATA = "local-data";
 
     /** Asked of a server: API versions on their way out that it was asked for. */
     public static final String REQUESTED_APIS = "requested-apis";
@@ -76,18 +85,21 @@ public final class Watched {
     static final Map<String, List<String>> ASKED =
             Map.of(
                     HOST, List.of(ADDRESS_TAKEN),
-                    ETCD, List.of(LOG, MEMBER),
+                    ETCD, List.of(LOG, MEMBER, LOCAL_DATA),
                     LOAD_BALANCER, List.of(LOG),
                     CONTROL_PLANE,
                             List.of(
                                     LOG,
                                     NODE_STATES,
+                                    NODE_PAGE,
+                                    PERSISTENT_VOLUMES,
+                                    LOCAL_DATA,
                                     READYZ,
                                     REQUESTED_APIS,
                                     WEBHOOKS,
                                     PACKAGED_CHARTS,
                                     HELD_PODS),
-                    WORKER, List.of(LOG));
+                    WORKER, List.of(LOG, LOCAL_DATA));
 
     private Watched() {}
 }

@@ -10,7 +10,6 @@ import io.davit.controller.health.ProbeDetails.HeldPods;
 import io.davit.controller.health.ProbeDetails.LogLines;
 import io.davit.controller.health.ProbeDetails.Node;
 import io.davit.controller.health.ProbeDetails.NodeConditions;
-import io.davit.controller.health.ProbeDetails.NodeStates;
 import io.davit.controller.health.ProbeDetails.None;
 import io.davit.controller.health.ProbeDetails.PackagedCharts;
 import io.davit.controller.health.ProbeDetails.RequestedApis;
@@ -72,7 +71,8 @@ final class HostMetrics {
     static final Metric NODE_READY =
             Metric.of(
                     "davit_host_node_ready",
-                    "Whether the node is Ready, as this server's API has it: 1 or 0.",
+                    "Whether the node is Ready, as this server's API has it: 1 or 0. Covers the"
+                            + " first 1,000 nodes by name.",
                     "node");
     static final Metric DISK_SIZE =
             Metric.of(
@@ -178,7 +178,7 @@ final class HostMetrics {
             case None _,
                     EtcdMember _,
                     Node _,
-                    NodeStates _,
+                    ProbeDetails.Page _,
                     Workloads _,
                     RequestedApis _,
                     Webhooks _,

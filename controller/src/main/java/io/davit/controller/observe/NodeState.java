@@ -22,4 +22,8 @@ public record NodeState(
         String cordonedBy,
         String labelsAndTaints,
         String ready,
-        String kubeletVersion) {}
+        String kubeletVersion) {
+
+    /** The number of nodes at which an agent stops a list that is not paged. */
+    public static final int UNPAGED_LIMIT = 1_000;
+}

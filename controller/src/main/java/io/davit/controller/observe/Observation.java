@@ -3,6 +3,7 @@ package io.davit.controller.observe;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
@@ -17,22 +18,24 @@ public record Observation(
         Instant observedAt,
         HostFacts facts,
         Map<String, RoleInventory> roles,
-        boolean withoutSecretDigests) {
+        boolean withoutSecretDigests,
+        Set<AgentFeature> features) {
 
     public Observation {
         roles = Collections.unmodifiableSortedMap(new TreeMap<>(roles));
+        features = Set.copyOf(features);
     }
 
     Observation withReady(String role, String unit) {
         var next = new TreeMap<>(roles);
         next.computeIfPresent(role, (_, inventory) -> inventory.withReady(unit));
-        return new Observation(observedAt, facts, next, withoutSecretDigests);
+        return new Observation(observedAt, facts, next, withoutSecretDigests, features);
     }
 
     Observation with(String role, UnaryOperator<RoleInventory> change) {
         var next = new TreeMap<>(roles);
         next.put(role, change.apply(role(role)));
-        return new Observation(observedAt, facts, next, withoutSecretDigests);
+        return new Observation(observedAt, facts, next, withoutSecretDigests, features);
     }
 
     public RoleInventory role(String role) {

@@ -13,6 +13,7 @@ import java.util.TreeMap;
  * All enrolled hosts that a plan may look at, by identity: those of the cluster and the free ones.
  *
  * @param nodes of the Kubernetes cluster by name; empty where no server could tell
+ * @param nodesAreCut the list of nodes may be incomplete, so an unlisted node may exist
  * @param etcd what it says of its members
  * @param takenAddresses addresses at which a machine answers that is none of the cluster's
  * @param lackingWorkloads names of what lacks Pods in kube-system; empty where nobody was asked, or
@@ -21,6 +22,7 @@ import java.util.TreeMap;
 public record ObservedCluster(
         Map<HostId, ObservedHost> hosts,
         Optional<SortedMap<String, NodeState>> nodes,
+        boolean nodesAreCut,
         EtcdVotes etcd,
         Set<String> takenAddresses,
         Optional<Set<String>> lackingWorkloads) {
@@ -40,34 +42,44 @@ public record ObservedCluster(
                 new TreeMap<>(java.util.Comparator.comparing(HostId::toString));
         hosts.forEach(host -> map.put(host.hostId(), host));
         return new ObservedCluster(
-                map, Optional.empty(), EtcdVotes.UNKNOWN, Set.of(), Optional.empty());
+                map, Optional.empty(), false, EtcdVotes.UNKNOWN, Set.of(), Optional.empty());
     }
 
     public ObservedCluster withNodes(Collection<NodeState> found) {
         SortedMap<String, NodeState> map = new TreeMap<>();
         found.forEach(node -> map.put(node.name(), node));
-        return new ObservedCluster(hosts, Optional.of(map), etcd, takenAddresses, lackingWorkloads);
+        return new ObservedCluster(
+                hosts, Optional.of(map), false, etcd, takenAddresses, lackingWorkloads);
+    }
+
+    /** Returns a copy whose list of nodes is marked as incomplete. */
+    public ObservedCluster withNodesCut() {
+        return new ObservedCluster(hosts, nodes, true, etcd, takenAddresses, lackingWorkloads);
     }
 
     public ObservedCluster with(EtcdVotes votes) {
-        return new ObservedCluster(hosts, nodes, votes, takenAddresses, lackingWorkloads);
+        return new ObservedCluster(
+                hosts, nodes, nodesAreCut, votes, takenAddresses, lackingWorkloads);
     }
 
     /** The same with another view of one host. */
     public ObservedCluster with(ObservedHost host) {
         var next = new TreeMap<>(hosts);
         next.put(host.hostId(), host);
-        return new ObservedCluster(next, nodes, etcd, takenAddresses, lackingWorkloads);
+        return new ObservedCluster(
+                next, nodes, nodesAreCut, etcd, takenAddresses, lackingWorkloads);
     }
 
     /** The same, and a stranger has this address. */
     public ObservedCluster withTakenAddress(String address) {
-        return new ObservedCluster(hosts, nodes, etcd, Set.of(address), lackingWorkloads);
+        return new ObservedCluster(
+                hosts, nodes, nodesAreCut, etcd, Set.of(address), lackingWorkloads);
     }
 
     /** The same, and these lack Pods in kube-system. */
     public ObservedCluster withLackingWorkloads(Set<String> names) {
-        return new ObservedCluster(hosts, nodes, etcd, takenAddresses, Optional.of(names));
+        return new ObservedCluster(
+                hosts, nodes, nodesAreCut, etcd, takenAddresses, Optional.of(names));
     }
 
     public Optional<ObservedHost> host(HostId id) {

@@ -101,6 +101,11 @@ public record ObservedHost(
                 enrolment);
     }
 
+    /** Returns whether the agent reported this feature in its last observation. */
+    public boolean supports(AgentFeature feature) {
+        return observation.filter(it -> it.features().contains(feature)).isPresent();
+    }
+
     /** The inventory of a role, empty of everything where nothing was observed. */
     public RoleInventory role(String role) {
         return observation.map(o -> o.role(role)).orElseGet(() -> RoleInventory.absent(role));

@@ -237,11 +237,16 @@ public sealed interface AgentWork extends Work {
      *
      * @param host the HostId it is meant for
      * @param wholeCluster every member of the cluster ends: there is no quorum to keep
+     * @param eraseVolumes local volumes are erased with the role's data; otherwise they stay
      */
     @Kind("RemoveRole")
-    record RemoveRole(Ref.Known host, Disposal data, boolean wholeCluster) implements AgentWork {
+    record RemoveRole(Ref.Known host, Disposal data, boolean wholeCluster, boolean eraseVolumes)
+            implements AgentWork {
         @Override
         public String what() {
+            if (eraseVolumes) {
+                return "role, its data and its volumes";
+            }
             return "role and " + (data == Disposal.DESTROY ? "its data" : "not its data");
         }
     }

@@ -14,6 +14,8 @@ import java.util.TreeSet;
  *
  * @param allowDowntime a service which stands alone may be away meanwhile
  * @param forceDrain Pods that cannot be evicted may be deleted
+ * @param eraseVolumes local volumes are erased on the nodes that are removed; a take-down that
+ *     destroys data implies it
  * @param unreachableHosts names of hosts that may be given up although nobody can reach them
  * @param takeDown the whole cluster ends, and this happens to its data; empty: it is kept as its
  *     spec says
@@ -29,6 +31,7 @@ import java.util.TreeSet;
 public record Approval(
         boolean allowDowntime,
         boolean forceDrain,
+        boolean eraseVolumes,
         Set<String> unreachableHosts,
         Optional<AgentWork.Disposal> takeDown,
         Set<String> onlyHosts,
@@ -94,6 +97,7 @@ public record Approval(
     }
 
     public Approval {
+        eraseVolumes |= takeDown.filter(AgentWork.Disposal.DESTROY::equals).isPresent();
         unreachableHosts = Collections.unmodifiableSortedSet(new TreeSet<>(unreachableHosts));
         onlyHosts = Collections.unmodifiableSortedSet(new TreeSet<>(onlyHosts));
     }
@@ -107,6 +111,7 @@ public record Approval(
         this(
                 allowDowntime,
                 forceDrain,
+                false,
                 unreachableHosts,
                 takeDown,
                 Set.of(),
@@ -176,6 +181,7 @@ public record Approval(
         return new Approval(
                 allowDowntime,
                 forceDrain,
+                false,
                 Set.of(),
                 Optional.empty(),
                 Set.of(),
@@ -191,10 +197,32 @@ public record Approval(
         return changed(versions, snapshot, certificatesOnly, restore);
     }
 
+    /** Returns a copy that erases, or keeps, the local volumes of the nodes that are removed. */
+    public Approval erasingVolumes(boolean erase) {
+        return new Approval(
+                allowDowntime,
+                forceDrain,
+                erase,
+                unreachableHosts,
+                takeDown,
+                onlyHosts,
+                leastVersions,
+                snapshot,
+                certificatesOnly,
+                restore,
+                reboot);
+    }
+
+    /** Returns whether the roles' data stays on the hosts, as in a take-down with --keep-data. */
+    public boolean keepsData() {
+        return takeDown.filter(AgentWork.Disposal.KEEP::equals).isPresent();
+    }
+
     Approval only(Set<String> hosts) {
         return new Approval(
                 allowDowntime,
                 forceDrain,
+                eraseVolumes,
                 unreachableHosts,
                 takeDown,
                 hosts,
@@ -213,6 +241,7 @@ public record Approval(
         return new Approval(
                 allowDowntime,
                 forceDrain,
+                eraseVolumes,
                 unreachableHosts,
                 takeDown,
                 onlyHosts,

@@ -338,7 +338,7 @@ public sealed interface ControllerWork extends Work {
                 case FREE -> "unassigned " + host;
                 case RETIRED -> "retired " + host;
                 case RETIRED_TO_WIPE ->
-                        "retired %s; should it come back, its worker role and data are destroyed there"
+                        "retired %s; should it come back, its worker role and K3s' data are removed there, and its volumes stay"
                                 .formatted(host);
             };
         }

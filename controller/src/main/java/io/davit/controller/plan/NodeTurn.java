@@ -96,7 +96,7 @@ public final class NodeTurn {
                         ? action(server.get(), "drain", Map.of("force", "" + force), reason)
                                 .within(Deadlines.DRAIN)
                         : evict(server.get(), settings.get(), reason);
-        draft.add(step.after(after).withDowntime("what its Pods keep in emptyDir volumes is lost"));
+        draft.add(step.after(after).withDowntime(Nodes.DRAIN_LOSS));
     }
 
     /**

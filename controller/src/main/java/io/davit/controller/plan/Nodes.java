@@ -16,6 +16,10 @@ import java.util.stream.Stream;
  */
 final class Nodes {
 
+    /** What every drain destroys. */
+    static final String DRAIN_LOSS =
+            "the data in its Pods' emptyDir and generic ephemeral volumes is lost";
+
     private static final String ROLE = Role.CONTROL_PLANE.text();
 
     private final PlanContext context;
@@ -170,7 +174,7 @@ final class Nodes {
                                                 : "its Pods move"),
                                 after)
                         .within(Deadlines.DRAIN)
-                        .withDowntime("what its Pods keep in emptyDir volumes is lost"));
+                        .withDowntime(DRAIN_LOSS));
     }
 
     /**

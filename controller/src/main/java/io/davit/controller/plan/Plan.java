@@ -1,6 +1,7 @@
 package io.davit.controller.plan;
 
 import io.davit.common.HostId;
+import io.davit.controller.spec.Role;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
  * @param steps in an order in which each comes after all it depends on
  * @param newBindings that apply would approve
  * @param removals what goes with its data; a person approves each by its host's id
+ * @param volumes the local volumes of the nodes that are removed; not part of the digest
  * @param blockers why apply would refuse
  * @param postponed what an operation does in a later plan, once this one is done. Apply begins
  *     nothing with what a person has to mend first: that has a remedy
@@ -28,6 +30,7 @@ public record Plan(
         List<Step> steps,
         List<NewBinding> newBindings,
         List<Removal> removals,
+        List<LocalVolume> volumes,
         List<Blocker> blockers,
         List<Blocker> postponed,
         List<Blocker> additions,
@@ -41,6 +44,7 @@ public record Plan(
         steps = List.copyOf(steps);
         newBindings = List.copyOf(newBindings);
         removals = List.copyOf(removals);
+        volumes = List.copyOf(volumes);
         blockers = List.copyOf(blockers);
         postponed = List.copyOf(postponed);
         additions = List.copyOf(additions);
@@ -67,6 +71,7 @@ public record Plan(
                 steps,
                 newBindings,
                 removals,
+                volumes,
                 joined(blockers, moreBlockers),
                 postponed,
                 additions,
@@ -85,6 +90,26 @@ public record Plan(
                 others,
                 newBindings,
                 removals,
+                volumes,
+                blockers,
+                postponed,
+                additions,
+                concerns,
+                warnings,
+                away,
+                outline,
+                digest);
+    }
+
+    /** Returns a copy that lists these volumes. The digest stays. */
+    public Plan withVolumes(List<LocalVolume> found) {
+        return new Plan(
+                cluster,
+                generation,
+                steps,
+                newBindings,
+                removals,
+                found,
                 blockers,
                 postponed,
                 additions,
@@ -133,6 +158,16 @@ public record Plan(
             boolean stays) {
         public Removal {
             roles = List.copyOf(roles);
+        }
+
+        /** Returns whether a Kubernetes node is removed. */
+        public boolean isNode() {
+            return roles.stream().anyMatch(Removal::runsK3s);
+        }
+
+        /** Returns whether a host with this role is a Kubernetes node. */
+        public static boolean runsK3s(String role) {
+            return role.equals(Role.CONTROL_PLANE.text()) || role.equals(Role.WORKER.text());
         }
 
         /** Of a host that leaves. */

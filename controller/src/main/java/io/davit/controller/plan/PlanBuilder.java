@@ -140,6 +140,10 @@ public final class PlanBuilder {
         return ids.contains(stepId);
     }
 
+    List<Plan.Removal> removals() {
+        return List.copyOf(removals);
+    }
+
     List<Blocker> blockers() {
         return List.copyOf(blockers);
     }
@@ -168,6 +172,7 @@ public final class PlanBuilder {
                 steps,
                 newBindings,
                 removals,
+                List.of(),
                 blockers,
                 postponed,
                 additions,

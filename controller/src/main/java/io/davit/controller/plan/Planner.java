@@ -73,6 +73,7 @@ public final class Planner {
                     input.record().restoreIsUnderWay() ? SnapshotRestore.staying(input) : input,
                     draft);
         }
+        OlderAgents.check(input, draft);
         return draft.finish(input.spec().cluster().name(), input.spec().generation());
     }
 

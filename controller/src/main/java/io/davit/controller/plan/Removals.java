@@ -37,8 +37,8 @@ import java.util.Optional;
 public final class Removals {
 
     private static final String WIPED =
-            ": it is never bound again. Should its agent come back, its worker role and all data of"
-                    + " it are destroyed there, without asking again.";
+            ": it is never bound again. If its agent reconnects, Davit removes the worker role and"
+                    + " K3s' own data there without asking again. Local volumes stay on its disk.";
 
     private static final String LEFT =
             ": it is never bound again, and hears nothing more. What runs there runs on until the"
@@ -434,26 +434,24 @@ public final class Removals {
                     draft,
                     host,
                     role,
-                    Disposal.DESTROY,
-                    false,
+                    context.approval(),
                     role == Role.LOAD_BALANCER ? whatComes() : List.of());
         }
     }
 
     /** Drafts the end of a role on a host; the id of the step. */
     public static String removeRole(
-            PlanBuilder draft,
-            BoundHost host,
-            Role role,
-            Disposal data,
-            boolean wholeCluster,
-            List<String> after) {
+            PlanBuilder draft, BoundHost host, Role role, Approval approval, List<String> after) {
         String id = host.name() + "/" + role.text() + "/remove";
         draft.add(
                 Step.of(
                                 id,
                                 new RemoveRole(
-                                        new Ref.Known(host.id().value()), data, wholeCluster),
+                                        new Ref.Known(host.id().value()),
+                                        approval.keepsData() ? Disposal.KEEP : Disposal.DESTROY,
+                                        approval.takeDown().isPresent(),
+                                        approval.eraseVolumes()
+                                                && Plan.Removal.runsK3s(role.text())),
                                 new Reason(Why.LEFT_SPEC, ""),
                                 Deadlines.REMOVE)
                         .on(host, role.text())

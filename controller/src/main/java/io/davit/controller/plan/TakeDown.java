@@ -27,12 +27,17 @@ final class TakeDown {
                 away(host, givenUp, data, draft);
             }
         }
+        if (data == Disposal.DESTROY) {
+            draft.warn(
+                    "the controller deletes the cluster's keys and its etcd snapshots; to keep a"
+                            + " snapshot, save it first with davit etcd export");
+        }
         var before = List.<String>of();
         for (Role role : List.of(Role.values()).reversed()) {
             var ids = new ArrayList<String>();
             for (BoundHost host : context.leaving(role)) {
                 if (host.here() && host.inventory(role.text()).installed()) {
-                    ids.add(Removals.removeRole(draft, host, role, data, true, before));
+                    ids.add(Removals.removeRole(draft, host, role, context.approval(), before));
                 }
             }
             before = ids.isEmpty() ? before : List.copyOf(ids);

@@ -3,6 +3,7 @@ package io.davit.controller.preflight;
 import io.davit.controller.agentlink.Agents;
 import io.davit.controller.plan.AgentWork.EnsureArtifact;
 import io.davit.controller.plan.AgentWork.RunAction;
+import io.davit.controller.plan.Approval;
 import io.davit.controller.plan.Bindings;
 import io.davit.controller.plan.Blocker;
 import io.davit.controller.plan.ControllerWork.MarkEtcdRestored;
@@ -23,6 +24,8 @@ import java.util.function.Predicate;
  *       are dropped, webhooks that would hold up K3s' own Pods, charts that change ({@link
  *       UpgradeLook}).
  *   <li>Where nodes are to be drained: Pods that would not go ({@link DrainLook}).
+ *   <li>Where roles are removed: the volumes and other user data on the hosts ({@link
+ *       VolumeCheck}).
  *   <li>Where the spec has checks: whether they pass now. No Job is run for that.
  * </ol>
  *
@@ -46,13 +49,22 @@ public final class Preflight {
      *
      * @param spec that it is of; where an operation goes on to other versions, they count as well
      */
-    public Plan look(Plan plan, ValidSpec spec, Bindings bindings) throws InterruptedException {
+    public Plan look(Plan plan, ValidSpec spec, Bindings bindings, Approval approval)
+            throws InterruptedException {
+        var findings = new Findings();
+        var volumes =
+                new VolumeCheck(agents, plan, approval, findings)
+                        .volumes(bindings.hosts(spec.cluster(), Role.CONTROL_PLANE));
+        return lookAtCluster(plan.withVolumes(volumes), spec, bindings, findings);
+    }
+
+    private Plan lookAtCluster(Plan plan, ValidSpec spec, Bindings bindings, Findings findings)
+            throws InterruptedException {
         boolean brings =
                 !spec.next().isEmpty() || plan.steps().stream().anyMatch(Preflight::bringsK3s);
         var drained = drained(plan, Preflight::stopsAtHeldPods);
         var forced = drained(plan, Preflight::deletesHeldPods);
         boolean checks = plan.steps().stream().anyMatch(TurnGate::isCheck);
-        var findings = new Findings();
         lookAtOlderVersions(plan, findings);
         if (!brings && !checks && drained.isEmpty() && forced.isEmpty()) {
             return findings.on(plan);

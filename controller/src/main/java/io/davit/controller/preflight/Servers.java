@@ -64,7 +64,7 @@ final class Servers {
         return new Servers(agents, servers);
     }
 
-    private static boolean runs(ObservedHost host) {
+    static boolean runs(ObservedHost host) {
         return host.connected()
                 && host.role(ROLE).unit("k3s").filter(UnitState::running).isPresent();
     }
@@ -148,7 +148,7 @@ final class Servers {
         return List.copyOf(answers.values());
     }
 
-    private static <T> List<T> together(List<Callable<T>> work) throws InterruptedException {
+    static <T> List<T> together(List<Callable<T>> work) throws InterruptedException {
         var results = new ArrayList<T>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var begun = new ArrayList<Future<T>>();

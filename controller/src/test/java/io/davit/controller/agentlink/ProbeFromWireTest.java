@@ -65,7 +65,8 @@ final class ProbeFromWireTest {
                                                 "small",
                                                 "different",
                                                 "Unknown",
-                                                "v1.33.2+k3s1"))),
+                                                "v1.33.2+k3s1")),
+                                "eyJ2Ijo"),
                         new ProbeDetails.LogLines(
                                 List.of("started", "write: no space left on device")),
                         new ProbeDetails.Workloads(
@@ -91,7 +92,26 @@ final class ProbeFromWireTest {
                         new ProbeDetails.PackagedCharts(
                                 List.of(new ProbeDetails.PackagedChart("traefik", true))),
                         new ProbeDetails.HeldPods(
-                                List.of(new ProbeDetails.HeldPod("shop/db-0", "db", 1, 1))));
+                                List.of(new ProbeDetails.HeldPod("shop/db-0", "db", 1, 1))),
+                        new ProbeDetails.PersistentVolumes(
+                                List.of(
+                                        new ProbeDetails.PersistentVolume(
+                                                "pvc-1",
+                                                "/var/lib/rancher/k3s/storage/pvc-1_shop_db",
+                                                "w1",
+                                                "shop/db",
+                                                "Retain",
+                                                "10Gi",
+                                                true)),
+                                "eyJ2Ijo"),
+                        new ProbeDetails.LocalData(
+                                List.of(
+                                        new ProbeDetails.LocalPath(
+                                                "/var/lib/rancher/k3s/storage/pvc-1_shop_db",
+                                                ProbeDetails.LocalPath.Kind.VOLUME,
+                                                4096,
+                                                true)),
+                                "100"));
     }
 
     private static ProbeDetails read(String message) throws TextFormat.ParseException {
@@ -126,7 +146,7 @@ final class ProbeFromWireTest {
                                 """))
                 .isEqualTo(
                         new ProbeDetails.NodeStates(
-                                List.of(new NodeState("b", "u", false, "", "", "", ""))));
+                                List.of(new NodeState("b", "u", false, "", "", "", "")), ""));
         assertThat(read("etcd_member { members { name: \"a\" } members { id: \"1\" } }"))
                 .isInstanceOfSatisfying(
                         ProbeDetails.EtcdMember.class,
@@ -148,6 +168,19 @@ final class ProbeFromWireTest {
                 .isInstanceOfSatisfying(
                         ProbeDetails.VirtualIp.class,
                         virtual -> assertThat(virtual.address()).hasSizeLessThan(200));
+    }
+
+    @Test
+    void aRequestedListThatIsTooLongFailsInsteadOfBeingCut() throws Exception {
+        String pods = "pods { pod: \"shop/db\" }".repeat(1_001);
+        var reading =
+                ProbeFromWire.reading(
+                        TextFormat.parse(
+                                "ok: true details { held_pods {" + pods + "} }",
+                                io.davit.proto.agent.v1.ProbeReading.class));
+
+        assertThat(reading.ok()).isFalse();
+        assertThat(reading.error()).isEqualTo("the reply has 1001 entries; the limit is 1000");
     }
 
     private static String ready(int nodes) {

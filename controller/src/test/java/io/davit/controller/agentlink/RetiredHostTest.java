@@ -59,7 +59,8 @@ class RetiredHostTest {
         return new Command("step", 1, "worker", "", Duration.ofSeconds(1), work, Optional.empty());
     }
 
-    private static final Command WIPE = command(new RemoveRole(ITS_ID, Disposal.DESTROY, false));
+    private static final Command WIPE =
+            command(new RemoveRole(ITS_ID, Disposal.DESTROY, false, false));
 
     @Test
     void itMayBeToldToEndARoleOfItsOwn() {
@@ -91,12 +92,18 @@ class RetiredHostTest {
         assertThat(
                         RetiredHost.refuses(
                                 HOST,
-                                List.of(command(new RemoveRole(other, Disposal.DESTROY, false)))))
+                                List.of(
+                                        command(
+                                                new RemoveRole(
+                                                        other, Disposal.DESTROY, false, false)))))
                 .isPresent();
         assertThat(
                         RetiredHost.refuses(
                                 HOST,
-                                List.of(command(new RemoveRole(ITS_ID, Disposal.DESTROY, true)))))
+                                List.of(
+                                        command(
+                                                new RemoveRole(
+                                                        ITS_ID, Disposal.DESTROY, true, false)))))
                 .isPresent();
     }
 }

@@ -243,7 +243,8 @@ class PoolJoinsTest {
         bench.idle();
         var id = id(goes);
         var request =
-                new Request.RemoveHosts("small", Set.of(goes), false, false, Set.of(), Set.of());
+                new Request.RemoveHosts(
+                        "small", Set.of(goes), false, false, false, Set.of(), Set.of());
         var asks = bench.lifecycle.run(ClusterBench.ANN, request);
         assertThat(asks).isInstanceOf(ClusterLifecycle.AsksFirst.class);
         assertThat(((ClusterLifecycle.AsksFirst) asks).plan().removals())
@@ -252,7 +253,7 @@ class PoolJoinsTest {
 
         var approved =
                 new Request.RemoveHosts(
-                        "small", Set.of(goes), false, false, Set.of(), Set.of(id.value()));
+                        "small", Set.of(goes), false, false, false, Set.of(), Set.of(id.value()));
         assertThat(bench.lifecycle.run(ClusterBench.ANN, approved))
                 .isInstanceOf(ClusterLifecycle.Started.class);
         bench.idle();

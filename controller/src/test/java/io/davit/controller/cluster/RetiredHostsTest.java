@@ -12,6 +12,7 @@ import io.davit.controller.enroll.HostRecord;
 import io.davit.controller.enroll.HostState;
 import io.davit.controller.enroll.Hosts;
 import io.davit.controller.enroll.Retirement;
+import io.davit.controller.health.ProbeDetails.LocalPath;
 import io.davit.controller.observe.ObservedHost;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +22,8 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A worker that was given up comes back. */
 class RetiredHostsTest {
@@ -93,13 +96,30 @@ class RetiredHostsTest {
         assertThat(wipedAt()).isPresent();
         assertThat(told())
                 .containsExactly(
-                        "wiped: retired: what it ran as w2 of cluster small has ended, and its data"
-                                + " are destroyed");
+                        "wiped: retired: removed worker w2 of cluster small from the host; any"
+                                + " local volumes remain in /var/lib/rancher");
         int steps = bench.fleet().applied().size();
         retired.look();
         bench.newRetired(hosts).look();
         assertThat(bench.fleet().applied()).as("and nothing more is done").hasSize(steps);
         assertThat(hosts.find(gone).orElseThrow().state()).isEqualTo(HostState.RETIRED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theWipeKeepsVolumes(boolean olderAgent) throws Exception {
+        String volume = "/var/lib/rancher/k3s/storage/pvc-1_shop_db";
+        bench.fleet().store(gone, new LocalPath(volume, LocalPath.Kind.VOLUME, 1, false));
+        if (olderAgent) {
+            bench.fleet().withoutFeatures(gone);
+        }
+        retire(true);
+        bench.fleet().connected(gone, true);
+
+        retired.look();
+
+        assertThat(works()).isFalse();
+        assertThat(bench.fleet().stored(gone)).containsExactly(volume);
     }
 
     @Test

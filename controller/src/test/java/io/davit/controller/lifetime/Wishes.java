@@ -45,7 +45,7 @@ final class Wishes {
 
     Request remove(Set<String> members) {
         return new Request.RemoveHosts(
-                ClusterFile.NAME, members, allowDowntime, false, unreachable, removals);
+                ClusterFile.NAME, members, allowDowntime, false, false, unreachable, removals);
     }
 
     Request restore(String snapshot, String planDigest) {

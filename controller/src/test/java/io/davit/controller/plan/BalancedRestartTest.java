@@ -165,6 +165,7 @@ class BalancedRestartTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                List.of(),
                 "");
     }
 

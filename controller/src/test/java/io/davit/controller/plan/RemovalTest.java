@@ -327,8 +327,9 @@ class RemovalTest {
         assertThat(plan.removals()).allMatch(Plan.Removal::unreachable);
         assertThat(plan.warnings())
                 .anyMatch(w -> w.contains("agent token, which it knows, is rotated"))
-                .anyMatch(w -> w.contains("destroyed there, without asking again"));
-        assertThat(step(plan, "w2/host/unbind").work().what()).contains("are destroyed there");
+                .anyMatch(w -> w.contains("data there without asking again. Local volumes stay"));
+        assertThat(step(plan, "w2/host/unbind").work().what())
+                .contains("are removed there, and its volumes stay");
         assertThat(bench.run(plan, ALL)).isEmpty();
         bench.unreachable = Set.of();
         assertThat(bench.plan().converged()).isTrue();

@@ -285,7 +285,7 @@ class RotationTest {
         bench.takeDown = java.util.Optional.of(AgentWork.Disposal.DESTROY);
         assertThat(ids(bench.plan())).doesNotContain(STEP);
         assertThat(step(bench.plan(), "w2/host/unbind").work().what())
-                .contains("are destroyed there");
+                .contains("are removed there, and its volumes stay");
         bench.takeDown = java.util.Optional.of(AgentWork.Disposal.KEEP);
         assertThat(step(bench.plan(), "w2/host/unbind").work().what()).isEqualTo("retired w2");
     }

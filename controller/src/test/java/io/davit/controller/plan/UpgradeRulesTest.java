@@ -116,7 +116,8 @@ class UpgradeRulesTest {
     }
 
     private static Plan looked(Bench bench) throws InterruptedException {
-        return new Preflight(bench.fleet).look(bench.plan(), bench.spec, bench.bindings);
+        return new Preflight(bench.fleet)
+                .look(bench.plan(), bench.spec, bench.bindings, Approval.of(false));
     }
 
     private static void facts(Bench bench, String host, String name, Object value) {

@@ -571,7 +571,9 @@ class UpgradeTest {
         var bench = built(NEW, "3.6.14");
         write(bench, NEW, older);
 
-        var plan = new Preflight(bench.fleet).look(bench.plan(), bench.spec, bench.bindings);
+        var plan =
+                new Preflight(bench.fleet)
+                        .look(bench.plan(), bench.spec, bench.bindings, Approval.of(false));
 
         assertThat(plan.blockers()).isEmpty();
         assertThat(plan.concerns()).asString().contains("etcd goes back", older);

@@ -46,7 +46,8 @@ final class PreflightTest {
     }
 
     private Plan look() throws InterruptedException {
-        return new Preflight(bench.fleet).look(bench.plan(), bench.spec, bench.bindings);
+        return new Preflight(bench.fleet)
+                .look(bench.plan(), bench.spec, bench.bindings, Approval.of(false));
     }
 
     private void askFor(String version, String resource, String removedRelease) {
@@ -200,13 +201,17 @@ final class PreflightTest {
         large.reboot = Optional.of(new Approval.Reboot(boots));
 
         var oneSlow = new Slow(large, "s1");
-        var plan = new Preflight(oneSlow).look(large.plan(), large.spec, large.bindings);
+        var plan =
+                new Preflight(oneSlow)
+                        .look(large.plan(), large.spec, large.bindings, Approval.of(false));
         assertThat(plan.blockers()).extracting(Blocker::host).containsExactly("w17");
         assertThat(plan.warnings()).noneMatch(it -> it.startsWith("not looked for"));
         assertThat(oneSlow.waits).hasValueLessThanOrEqualTo(6);
 
         var allSlow = new Slow(large, "s1", "s2", "s3");
-        var blind = new Preflight(allSlow).look(large.plan(), large.spec, large.bindings);
+        var blind =
+                new Preflight(allSlow)
+                        .look(large.plan(), large.spec, large.bindings, Approval.of(false));
         assertThat(blind.blockers()).isEmpty();
         assertThat(blind.warnings().stream().filter(it -> it.startsWith("not looked for")))
                 .hasSizeLessThanOrEqualTo(3)

@@ -6,6 +6,8 @@ import io.davit.controller.agentlink.BlobUploads;
 import io.davit.controller.agentlink.CertificateSigner;
 import io.davit.controller.agentlink.Command;
 import io.davit.controller.agentlink.StepOutcome;
+import io.davit.controller.health.ProbeDetails.LocalPath;
+import io.davit.controller.observe.AgentFeature;
 import io.davit.controller.observe.RoleInventory.ArtifactState;
 import io.davit.controller.observe.RoleInventory.CertificateState;
 import io.davit.controller.plan.AgentWork;
@@ -14,6 +16,7 @@ import io.davit.controller.plan.AgentWork.EnsureCertificate;
 import io.davit.controller.plan.AgentWork.EnsureService;
 import io.davit.controller.plan.AgentWork.WriteFile;
 import io.davit.controller.plan.Catalog;
+import io.davit.controller.plan.Plan;
 import io.davit.controller.plan.Ref;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -133,6 +136,13 @@ final class SimulatedAgent {
         }
         world.roleGoes(host, roleName, work.wholeCluster());
         host.wipes += roleName.equals("control-plane") || roleName.equals("worker") ? 1 : 0;
+        if (Plan.Removal.runsK3s(roleName) && work.data() == AgentWork.Disposal.DESTROY) {
+            boolean keeps =
+                    host.features.contains(AgentFeature.KEEPS_VOLUMES) && !work.eraseVolumes();
+            host.userData.removeIf(it ->
+                    it.kind() == LocalPath.Kind.ADDED_FILE
+                            || (it.kind() == LocalPath.Kind.VOLUME && !keeps));
+        }
         host.roles.remove(roleName);
         return new StepOutcome.Changed("removed role " + roleName);
     }

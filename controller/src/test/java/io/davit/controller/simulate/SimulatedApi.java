@@ -12,6 +12,7 @@ import io.davit.controller.health.ProbeDetails.Webhook;
 import io.davit.controller.health.ProbeDetails.Webhooks;
 import io.davit.controller.health.ProbeDetails.Workload;
 import io.davit.controller.health.ProbeDetails.Workloads;
+import io.davit.controller.observe.NodeState;
 import io.davit.controller.plan.AgentWork.RunAction;
 import io.davit.controller.plan.ProbeCall;
 import java.time.Duration;
@@ -27,11 +28,21 @@ import java.util.TreeSet;
 public final class SimulatedApi {
 
     private static final Set<String> PROBES =
-            Set.of("requested-apis", "webhooks", "packaged-charts", "held-pods");
+            Set.of(
+                    "requested-apis",
+                    "webhooks",
+                    "packaged-charts",
+                    "held-pods",
+                    "persistent-volumes");
 
     public final List<RequestedApi> requested = new ArrayList<>();
     public final List<Webhook> webhooks = new ArrayList<>();
     public final List<PackagedChart> charts = new ArrayList<>();
+
+    public final List<ProbeDetails.PersistentVolume> volumes = new ArrayList<>();
+
+    /** Nodes that Davit does not manage. The API lists them before the others. */
+    public final List<NodeState> otherNodes = new ArrayList<>();
 
     /** By the node that they run on. */
     public final Map<String, List<HeldPod>> held = new TreeMap<>();
@@ -56,8 +67,23 @@ public final class SimulatedApi {
             case "webhooks" -> new Webhooks(webhooks);
             case "packaged-charts" -> new PackagedCharts(charts);
             case "held-pods" -> new HeldPods(on(call.args().getOrDefault("name", "")));
+            case "persistent-volumes" -> new ProbeDetails.PersistentVolumes(volumes, "");
             default -> ProbeDetails.NONE;
         };
+    }
+
+    /** Lists nodes in pages of 100, or without pages up to the limit of older agents. */
+    ProbeDetails nodes(List<NodeState> managed, ProbeCall call) {
+        var all = new ArrayList<>(otherNodes);
+        all.addAll(managed);
+        String page = call.args().get("page");
+        if (page == null) {
+            return new ProbeDetails.NodeStates(all.stream().limit(1_000).toList(), "");
+        }
+        int first = page.isEmpty() ? 0 : Integer.parseInt(page);
+        return new ProbeDetails.NodeStates(
+                all.stream().skip(first).limit(100).toList(),
+                first + 100 < all.size() ? String.valueOf(first + 100) : "");
     }
 
     ProbeDetails systemWorkloads(String k3s) {

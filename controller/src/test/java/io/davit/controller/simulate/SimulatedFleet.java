@@ -14,6 +14,7 @@ import io.davit.controller.agentlink.Command;
 import io.davit.controller.agentlink.HostAwayException;
 import io.davit.controller.agentlink.ProbeReading;
 import io.davit.controller.agentlink.StepOutcome;
+import io.davit.controller.health.ProbeDetails.LocalPath;
 import io.davit.controller.observe.HostFacts;
 import io.davit.controller.observe.NodeState;
 import io.davit.controller.observe.ObservedHost;
@@ -127,6 +128,21 @@ public final class SimulatedFleet implements Agents {
     public synchronized void connected(HostId id, boolean connected) {
         host(id).connected = connected;
         timer.changed();
+    }
+
+    /** The host runs the agent of a release that has none of the optional features. */
+    public synchronized void withoutFeatures(HostId id) {
+        host(id).features = Set.of();
+    }
+
+    /** Puts user data on the host's disk. */
+    public synchronized void store(HostId id, LocalPath data) {
+        host(id).userData.add(data);
+    }
+
+    /** Returns the paths of the user data on the host's disk. */
+    public synchronized List<String> stored(HostId id) {
+        return host(id).userData.stream().map(LocalPath::path).toList();
     }
 
     /** The machine burns: nothing runs there any more. */

@@ -2,6 +2,8 @@ package io.davit.controller.simulate;
 
 import io.davit.common.HostId;
 import io.davit.common.RestartInputs;
+import io.davit.controller.health.ProbeDetails.LocalPath;
+import io.davit.controller.observe.AgentFeature;
 import io.davit.controller.observe.HostFacts;
 import io.davit.controller.observe.Observation;
 import io.davit.controller.observe.ObservedHost;
@@ -42,6 +44,12 @@ public final class SimulatedHost {
 
     /** Its agent does not know yet that etcd reads the authorities that it trusts at its start. */
     boolean olderAgent;
+
+    /** Empty for the agent of an earlier release. */
+    Set<AgentFeature> features = Set.of(AgentFeature.values());
+
+    /** The user data on its disk. */
+    final List<LocalPath> userData = new ArrayList<>();
 
     /** How often k3s' files went with its role: the node's password is one of them. */
     int wipes;
@@ -211,7 +219,7 @@ public final class SimulatedHost {
             sharedK3s(k3s).ifPresent(other -> inventories.put(k3s, shared(k3s, other)));
         }
         inventories.putAll(claims);
-        return new Observation(now, facts, inventories, false);
+        return new Observation(now, facts, inventories, false, features);
     }
 
     /**

@@ -4,7 +4,6 @@ import io.davit.common.ConfigYaml;
 import io.davit.controller.agentlink.ProbeReading;
 import io.davit.controller.agentlink.StepOutcome;
 import io.davit.controller.health.ProbeDetails;
-import io.davit.controller.health.ProbeDetails.NodeStates;
 import io.davit.controller.health.ProbeDetails.VirtualIp;
 import io.davit.controller.observe.RoleInventory.BackendState;
 import io.davit.controller.observe.RoleInventory.LoadBalancerState;
@@ -403,11 +402,15 @@ final class SimulatedWorld {
                                                     !it.facts
                                                             .bootId()
                                                             .equals(call.args().get("before")));
-                    case "control-plane node-states", "control-plane workloads" ->
+                    case "control-plane local-data", "worker local-data", "etcd local-data" -> true;
+                    case "control-plane node-states",
+                            "control-plane node-page",
+                            "control-plane workloads" ->
                             serverAnswers(host);
                     case "control-plane requested-apis",
                             "control-plane webhooks",
                             "control-plane packaged-charts",
+                            "control-plane persistent-volumes",
                             "control-plane held-pods" ->
                             serverAnswers(host) && !api.refuses(call);
                     case "control-plane workload" -> serverAnswers(host) && api.isWell(call);
@@ -431,7 +434,10 @@ final class SimulatedWorld {
                 switch (call.probe()) {
                     case "member" -> etcd.reading(host);
                     case "virtual-ip" -> virtualIp(host);
-                    case "node-states" -> new NodeStates(nodes.all());
+                    case "node-states", "node-page" -> api.nodes(nodes.all(), call);
+                    case "local-data" ->
+                            new ProbeDetails.LocalData(
+                                    role.equals("etcd") ? List.of() : host.userData, "");
                     case "workloads" ->
                             api.systemWorkloads(
                                     host.unit(role, "k3s").map(it -> it.program).orElse(""));

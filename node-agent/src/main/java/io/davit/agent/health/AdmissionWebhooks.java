@@ -34,7 +34,6 @@ final class AdmissionWebhooks {
     private static final List<String> KINDS =
             List.of("mutatingwebhookconfiguration", "validatingwebhookconfiguration");
     private static final String SYSTEM = "kube-system";
-    private static final int MOST = 50;
 
     private final ApiReader api;
     private final Map<String, Set<String>> answering = new HashMap<>();
@@ -50,7 +49,7 @@ final class AdmissionWebhooks {
         for (String kind : KINDS) {
             api.objects(CONFIGURATIONS + kind + "s", List.of(), it -> webhooks.add(kind, it));
         }
-        return new ProbeDetails.Webhooks(webhooks.found);
+        return new ProbeDetails.Webhooks(ApiReader.forOneReply(webhooks.found, "webhooks at risk"));
     }
 
     private void add(String kind, JsonNode configuration)
@@ -59,7 +58,7 @@ final class AdmissionWebhooks {
         for (JsonNode webhook : configuration.path("webhooks")) {
             JsonNode service = webhook.path("clientConfig").path("service");
             boolean needed = webhook.path("failurePolicy").asString("Fail").equals("Fail");
-            if (!needed || !service.isObject() || found.size() == MOST) {
+            if (!needed || !service.isObject()) {
                 continue;
             }
             var nodes =

@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Reads lists of the Kubernetes API for one answer: all requests share its deadline, and of a large
- * cluster no more than a page is held at a time.
+ * cluster no more than a page is held at a time. A list is read to its end, or the probe fails.
  */
 final class ApiReader {
 
@@ -22,7 +22,10 @@ final class ApiReader {
     private static final int AT_ONCE = 20;
 
     private static final int METADATA_AT_ONCE = 200;
-    private static final int MOST = 5_000;
+    private static final int MAX_PAGES = 1_000;
+
+    /** The most entries that one reply may list; the controller accepts twice as many. */
+    static final int MAX_REPLY_ENTRIES = 500;
 
     private final KubeApi api;
     private final HostClock clock;
@@ -72,6 +75,27 @@ final class ApiReader {
         return answer.status() != 404 && !K3sProbes.read(path, answer).path("items").isEmpty();
     }
 
+    /**
+     * Visits one page of whole objects.
+     *
+     * @param page the token that the previous page returned; empty for the first page
+     * @return the token of the next page; empty after the last page
+     */
+    String page(String path, List<String> parameters, int size, String page, Visitor visitor)
+            throws ProbeFailedException, IOException, InterruptedException {
+        return page(path, parameters, size, page, Request::get, visitor);
+    }
+
+    /** Returns the entries, or fails if there are too many for one reply. */
+    static <T> List<T> forOneReply(List<T> entries, String what) throws ProbeFailedException {
+        if (entries.size() > MAX_REPLY_ENTRIES) {
+            throw new ProbeFailedException(
+                    "found %d %s; the limit of one reply is %d"
+                            .formatted(entries.size(), what, MAX_REPLY_ENTRIES));
+        }
+        return entries;
+    }
+
     private void pages(
             String path,
             List<String> parameters,
@@ -79,22 +103,37 @@ final class ApiReader {
             Function<String, Request> request,
             Visitor visitor)
             throws ProbeFailedException, IOException, InterruptedException {
-        int seen = 0;
         String next = "";
-        do {
-            var query = new ArrayList<>(parameters);
-            query.add("limit=" + atOnce);
-            if (!next.isEmpty()) {
-                query.add(parameter("continue", next));
+        for (int count = 0; count < MAX_PAGES; count++) {
+            next = page(path, parameters, atOnce, next, request, visitor);
+            if (next.isEmpty()) {
+                return;
             }
-            String asked = path + "?" + String.join("&", query);
-            JsonNode page = K3sProbes.read(path, api.send(request.apply(asked), left()));
-            for (JsonNode object : page.path("items")) {
-                seen++;
-                visitor.visit(object);
-            }
-            next = page.path("metadata").path("continue").asString("");
-        } while (!next.isEmpty() && seen < MOST);
+        }
+        throw new ProbeFailedException(
+                "cannot list %s: it exceeds the limit of %d pages of %d objects"
+                        .formatted(path, MAX_PAGES, atOnce));
+    }
+
+    private String page(
+            String path,
+            List<String> parameters,
+            int size,
+            String page,
+            Function<String, Request> request,
+            Visitor visitor)
+            throws ProbeFailedException, IOException, InterruptedException {
+        var query = new ArrayList<>(parameters);
+        query.add("limit=" + size);
+        if (!page.isEmpty()) {
+            query.add(parameter("continue", page));
+        }
+        String asked = path + "?" + String.join("&", query);
+        JsonNode list = K3sProbes.read(path, api.send(request.apply(asked), left()));
+        for (JsonNode object : list.path("items")) {
+            visitor.visit(object);
+        }
+        return list.path("metadata").path("continue").asString("");
     }
 
     private Duration left() throws IOException {

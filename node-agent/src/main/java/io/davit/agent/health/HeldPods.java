@@ -19,8 +19,6 @@ import tools.jackson.databind.JsonNode;
  */
 final class HeldPods {
 
-    private static final int MOST = 50;
-
     private final ApiReader api;
     private final String node;
     private final Set<String> leaving = new TreeSet<>();
@@ -41,7 +39,8 @@ final class HeldPods {
         if (!pods.isSilent()) {
             api.objects("/apis/policy/v1/poddisruptionbudgets", List.of(), pods::hold);
         }
-        return new ProbeDetails.HeldPods(pods.held);
+        return new ProbeDetails.HeldPods(
+                ApiReader.forOneReply(pods.held, "Pods that block a drain"));
     }
 
     /** Its kubelet ends no Pod, and so a drain asks no budget. */
@@ -70,13 +69,7 @@ final class HeldPods {
         }
         leaving.add(name(pod));
         if (!KubePod.isOwned(pod)) {
-            tell(new HeldPod(name(pod), "", 0, 0));
-        }
-    }
-
-    private void tell(HeldPod pod) {
-        if (held.size() < MOST) {
-            held.add(pod);
+            held.add(new HeldPod(name(pod), "", 0, 0));
         }
     }
 
@@ -99,7 +92,7 @@ final class HeldPods {
                 chosen,
                 pod -> {
                     if (leaving.contains(name(pod))) {
-                        tell(
+                        held.add(
                                 new HeldPod(
                                         name(pod),
                                         budget.path("metadata").path("name").asString(""),

@@ -8,17 +8,11 @@ import io.davit.agent.system.KubeNode;
 import io.davit.agent.system.Printable;
 import io.davit.common.ConfigYaml;
 import io.davit.common.Digests;
-import io.davit.common.LabelsAndTaints;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 import tools.jackson.core.JacksonException;
@@ -28,11 +22,6 @@ import tools.jackson.databind.JsonNode;
 final class K3sProbes {
 
     private static final int FILE_LIMIT = 256 * 1024;
-
-    /** A node that runs many images has some 20 KiB; an answer may have 8 MiB. */
-    private static final int NODES_AT_ONCE = 100;
-
-    private static final int MOST_NODES = 1_000;
     private static final int PINGS_BY_ONE_CA = 60;
 
     private final FileView files;
@@ -122,7 +111,7 @@ final class K3sProbes {
     }
 
     /** What the API answers. */
-    JsonNode get(String path, Duration deadline)
+    private JsonNode get(String path, Duration deadline)
             throws ProbeFailedException, IOException, InterruptedException {
         return read(path, api.send(KubeApi.Request.get(path), deadline));
     }
@@ -140,31 +129,7 @@ final class K3sProbes {
         return node(new Probe.Node("own-node", true), setting(configFile, "node-name"), deadline);
     }
 
-    ProbeDetails nodes(Duration deadline)
-            throws ProbeFailedException, IOException, InterruptedException {
-        return new ProbeDetails.NodeConditions(nodes(K3sProbes::ready, deadline));
-    }
-
-    /** All nodes by their names. */
-    private <T> SortedMap<String, T> nodes(Function<JsonNode, T> read, Duration deadline)
-            throws ProbeFailedException, IOException, InterruptedException {
-        var nodes = new TreeMap<String, T>();
-        String next = "";
-        do {
-            JsonNode list = get("/api/v1/nodes?limit=" + NODES_AT_ONCE + next, deadline);
-            for (JsonNode node : list.path("items")) {
-                nodes.put(node.path("metadata").path("name").asString(""), read.apply(node));
-            }
-            String more = list.path("metadata").path("continue").asString("");
-            next =
-                    more.isEmpty()
-                            ? ""
-                            : "&continue=" + URLEncoder.encode(more, StandardCharsets.UTF_8);
-        } while (!next.isEmpty() && nodes.size() < MOST_NODES);
-        return nodes;
-    }
-
-    private static ProbeDetails.NodeCondition ready(JsonNode node) {
+    static ProbeDetails.NodeCondition ready(JsonNode node) {
         for (JsonNode condition : node.path("status").path("conditions")) {
             if (condition.path("type").asString("").equals("Ready")) {
                 return new ProbeDetails.NodeCondition(
@@ -199,23 +164,6 @@ final class K3sProbes {
                     "cannot read %s: %s".formatted(configFile, e.getMessage()));
         }
         throw new ProbeFailedException("%s has no %s".formatted(configFile, key));
-    }
-
-    ProbeDetails nodeStates(Duration deadline)
-            throws ProbeFailedException, IOException, InterruptedException {
-        return new ProbeDetails.NodeStates(List.copyOf(nodes(K3sProbes::state, deadline).values()));
-    }
-
-    private static ProbeDetails.NodeState state(JsonNode node) {
-        var owned = KubeNode.owned(node);
-        return new ProbeDetails.NodeState(
-                node.path("metadata").path("name").asString(""),
-                node.path("metadata").path("uid").asString(""),
-                node.path("spec").path("unschedulable").asBoolean(false),
-                KubeNode.cordonedBy(node),
-                KubeNode.keeps(node, owned) ? owned.digest() : LabelsAndTaints.DIFFERENT,
-                KubeNode.ready(node),
-                KubeNode.kubeletVersion(node));
     }
 
     static ProbeFailedException refused(String path, KubeApi.Answer answer, String failing) {

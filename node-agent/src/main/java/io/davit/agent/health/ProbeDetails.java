@@ -84,15 +84,19 @@ public sealed interface ProbeDetails {
         }
     }
 
-    /** The condition Ready of all nodes, by their names. */
+    /** The Ready condition of the first 1,000 nodes, by name. */
     record NodeConditions(SortedMap<String, NodeCondition> ready) implements ProbeDetails {
         public NodeConditions {
             ready = Collections.unmodifiableSortedMap(new TreeMap<>(ready));
         }
     }
 
-    /** What Davit changes of the nodes. */
-    record NodeStates(List<NodeState> nodes) implements ProbeDetails {
+    /**
+     * One page of nodes.
+     *
+     * @param nextPage the token of the next page; empty on the last page
+     */
+    record NodeStates(List<NodeState> nodes, String nextPage) implements ProbeDetails {
         public NodeStates {
             nodes = List.copyOf(nodes);
         }
@@ -201,6 +205,52 @@ public sealed interface ProbeDetails {
      * @param pods how many it is about
      */
     record HeldPod(String pod, String budget, int wanted, int pods) {}
+
+    /** One page of the PersistentVolumes of type local or hostPath. */
+    record PersistentVolumes(List<PersistentVolume> volumes, String nextPage)
+            implements ProbeDetails {
+        public PersistentVolumes {
+            volumes = List.copyOf(volumes);
+        }
+    }
+
+    /**
+     * A PersistentVolume that is a directory on a host.
+     *
+     * @param node empty if its affinity does not name exactly one node
+     * @param claim "shop/data-db-0"; empty if it was never claimed
+     * @param ephemeral a Pod owns the claim
+     */
+    record PersistentVolume(
+            String name,
+            String path,
+            String node,
+            String claim,
+            String reclaimPolicy,
+            String capacity,
+            boolean ephemeral) {}
+
+    /** One page of the user data on this host. */
+    record LocalData(List<LocalPath> paths, String nextPage) implements ProbeDetails {
+        public LocalData {
+            paths = List.copyOf(paths);
+        }
+    }
+
+    /**
+     * A file or directory with user data.
+     *
+     * @param sizeIsPartial not every file was counted
+     */
+    record LocalPath(String path, Kind kind, long sizeBytes, boolean sizeIsPartial) {
+
+        /** The list of {@link io.davit.agent.profile.UserData} in which it was found. */
+        public enum Kind {
+            VOLUME,
+            ADDED_FILE,
+            EXTERNAL
+        }
+    }
 
     /** The last lines of a service, oldest first. */
     record LogLines(List<String> lines) implements ProbeDetails {

@@ -72,6 +72,9 @@ public final class ProbeToWire {
             case ProbeDetails.PackagedCharts charts ->
                     message.setPackagedCharts(ClusterToWire.packagedCharts(charts));
             case ProbeDetails.HeldPods pods -> message.setHeldPods(ClusterToWire.heldPods(pods));
+            case ProbeDetails.PersistentVolumes volumes ->
+                    message.setPersistentVolumes(VolumesToWire.persistentVolumes(volumes));
+            case ProbeDetails.LocalData data -> message.setLocalData(VolumesToWire.localData(data));
             case ProbeDetails.LogLines log ->
                     message.setLogLines(
                             LogLines.newBuilder()
@@ -141,7 +144,7 @@ public final class ProbeToWire {
     }
 
     private static NodeStates states(ProbeDetails.NodeStates nodes) {
-        var message = NodeStates.newBuilder();
+        var message = NodeStates.newBuilder().setNextPage(nodes.nextPage());
         for (ProbeDetails.NodeState node : nodes.nodes()) {
             message.addNodes(
                     NodeState.newBuilder()

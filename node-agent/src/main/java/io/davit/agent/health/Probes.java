@@ -33,7 +33,7 @@ public final class Probes {
         this.system = system;
         this.etcd = new Etcd(system.files(), system.processes());
         this.k3s = new K3sProbes(system.files(), system.kubeApi());
-        this.workloads = new SystemWorkloads(k3s, system.clock());
+        this.workloads = new SystemWorkloads(system.clock());
     }
 
     /** One reading. Unknown names and bad arguments are readings too: not ok, with the reason. */
@@ -87,6 +87,7 @@ public final class Probes {
             throws ProbeFailedException, IOException, InterruptedException {
         String address = arguments.getOrDefault("address", "");
         String port = arguments.getOrDefault("port", "");
+        String page = arguments.getOrDefault("page", "");
         return switch (probe) {
             case Probe.Reaches _ -> {
                 if (Integer.parseInt(port) > 65535) {
@@ -138,10 +139,14 @@ public final class Probes {
                     new ProbeDetails.LogLines(system.systemd().log(log.unit(), LOG_LINES));
             case Probe.VirtualIp virtual -> VirtualIp.read(virtual, system);
             case Probe.OwnNode own -> k3s.ownNode(own.configFile(), deadline);
-            case Probe.Nodes _ -> k3s.nodes(deadline);
-            case Probe.NodeStates _ -> k3s.nodeStates(deadline);
+            case Probe.Nodes _ -> NodeLists.conditions(reader(deadline));
+            case Probe.NodeStates _ -> NodeLists.all(reader(deadline));
+            case Probe.NodePage _ -> NodeLists.page(reader(deadline), page);
+            case Probe.PersistentVolumes _ -> PersistentVolumes.page(reader(deadline), page);
+            case Probe.LocalData data ->
+                    LocalData.page(data.places(), page, system.files(), system.clock(), deadline);
             case Probe.Workload _ -> NamedWorkload.read(system.kubeApi(), arguments, deadline);
-            case Probe.Workloads _ -> workloads.read(deadline);
+            case Probe.Workloads _ -> workloads.read(reader(deadline));
             case Probe.RequestedApis _ -> RequestedApis.read(system.kubeApi(), deadline);
             case Probe.Webhooks _ -> AdmissionWebhooks.read(reader(deadline));
             case Probe.PackagedCharts _ -> PackagedCharts.read(reader(deadline));

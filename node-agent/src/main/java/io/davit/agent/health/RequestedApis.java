@@ -19,7 +19,6 @@ final class RequestedApis {
 
     private static final String METRIC = "apiserver_requested_deprecated_apis{";
     private static final Pattern LABEL = Pattern.compile("([a-z_]+)=\"([^\"\\\\]*)\"");
-    private static final int MOST = 100;
 
     private RequestedApis() {}
 
@@ -29,14 +28,15 @@ final class RequestedApis {
         if (!answer.ok()) {
             throw K3sProbes.refused("/metrics", answer, "");
         }
-        return new ProbeDetails.RequestedApis(
+        var apis =
                 answer.body()
                         .lines()
                         .map(RequestedApis::api)
                         .filter(it -> !it.removedRelease().isEmpty())
                         .distinct()
-                        .limit(MOST)
-                        .toList());
+                        .toList();
+        return new ProbeDetails.RequestedApis(
+                ApiReader.forOneReply(apis, "deprecated APIs in use"));
     }
 
     /** Its subresources are asked for by the same name. */

@@ -2,8 +2,6 @@ package io.davit.agent.health;
 
 import io.davit.agent.health.ProbeDetails.Workload;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -25,19 +23,19 @@ final class SystemWorkloads {
 
     private static final String APPS = "/apis/apps/v1/namespaces/kube-system/";
     private static final String JOBS = "/apis/batch/v1/namespaces/kube-system/jobs";
-    private static final String PODS =
-            "/api/v1/namespaces/kube-system/pods?limit=20&labelSelector=";
+    private static final String PODS = "/api/v1/namespaces/kube-system/pods";
 
     /** Each Pod goes through these, and may hang there. */
     private static final List<String> BEGINNING = List.of("ContainerCreating", "PodInitializing");
 
-    private static final int MOST = 10;
+    private static final int PODS_PER_PAGE = 50;
 
-    private final K3sProbes k3s;
+    /** A DaemonSet has a Pod on every node, and this probe runs every ten seconds. */
+    private static final int MAX_POD_PAGES = 10;
+
     private final InstantSource clock;
 
-    SystemWorkloads(K3sProbes k3s, InstantSource clock) {
-        this.k3s = k3s;
+    SystemWorkloads(InstantSource clock) {
         this.clock = clock;
     }
 
@@ -48,37 +46,36 @@ final class SystemWorkloads {
      */
     private record Cause(String text, Instant since, boolean telling) {}
 
-    ProbeDetails read(Duration deadline)
+    ProbeDetails read(ApiReader api)
             throws ProbeFailedException, IOException, InterruptedException {
         var lacking = new ArrayList<Workload>();
-        for (JsonNode it : items(APPS + "deployments", deadline)) {
-            int wanted = it.path("spec").path("replicas").asInt(1);
-            add(lacking, it, wanted, "availableReplicas", deadline);
-        }
-        for (JsonNode it : items(APPS + "daemonsets", deadline)) {
-            int wanted = it.path("status").path("desiredNumberScheduled").asInt(0);
-            add(lacking, it, wanted, "numberAvailable", deadline);
-        }
-        for (JsonNode it : items(JOBS, deadline)) {
-            add(lacking, it, it.path("status").path("active").asInt(0), "ready", deadline);
-        }
-        return new ProbeDetails.Workloads(lacking);
+        api.objects(
+                APPS + "deployments",
+                List.of(),
+                it -> add(lacking, it, it.at("/spec/replicas").asInt(1), "availableReplicas", api));
+        api.objects(
+                APPS + "daemonsets",
+                List.of(),
+                it -> {
+                    int wanted = it.at("/status/desiredNumberScheduled").asInt(0);
+                    add(lacking, it, wanted, "numberAvailable", api);
+                });
+        api.objects(
+                JOBS,
+                List.of(),
+                it -> add(lacking, it, it.at("/status/active").asInt(0), "ready", api));
+        return new ProbeDetails.Workloads(
+                ApiReader.forOneReply(lacking, "workloads with missing Pods"));
     }
 
-    private JsonNode items(String path, Duration deadline)
-            throws ProbeFailedException, IOException, InterruptedException {
-        return k3s.get(path, deadline).path("items");
-    }
-
-    private void add(
-            List<Workload> lacking, JsonNode it, int wanted, String count, Duration deadline)
+    private void add(List<Workload> lacking, JsonNode it, int wanted, String count, ApiReader api)
             throws ProbeFailedException, IOException, InterruptedException {
         int available = it.path("status").path(count).asInt(0);
-        if (available >= wanted || lacking.size() == MOST) {
+        if (available >= wanted) {
             return;
         }
         String name = it.path("metadata").path("name").asString("");
-        cause(it.path("spec").path("selector").path("matchLabels"), available, deadline)
+        cause(it.path("spec").path("selector").path("matchLabels"), available, api)
                 .ifPresent(cause ->
                         lacking.add(
                                 new Workload(name, available, wanted, cause.text(), since(cause))));
@@ -90,21 +87,35 @@ final class SystemWorkloads {
     }
 
     /** Empty where all that are not ready only began, or are on a host that is away. */
-    private Optional<Cause> cause(JsonNode labels, int available, Duration deadline)
+    private Optional<Cause> cause(JsonNode labels, int available, ApiReader api)
             throws ProbeFailedException, IOException, InterruptedException {
         String selector =
                 labels.properties().stream()
                         .map(label -> label.getKey() + "=" + label.getValue().asString(""))
                         .collect(Collectors.joining(","));
         var causes = new ArrayList<Cause>();
-        for (JsonNode pod :
-                items(PODS + URLEncoder.encode(selector, StandardCharsets.UTF_8), deadline)) {
-            cause(pod).ifPresent(causes::add);
+        var query = List.of(ApiReader.parameter("labelSelector", selector));
+        String next = "";
+        for (int page = 0; page < MAX_POD_PAGES; page++) {
+            next =
+                    api.page(
+                            PODS,
+                            query,
+                            PODS_PER_PAGE,
+                            next,
+                            pod -> cause(pod).ifPresent(causes::add));
+            var telling = causes.stream().filter(Cause::telling).findFirst();
+            if (telling.isPresent() || next.isEmpty()) {
+                return telling.or(() -> causes.stream().filter(_ -> available == 0).findFirst());
+            }
         }
+        String limit =
+                "cause unknown: only the first %d Pods were checked"
+                        .formatted(PODS_PER_PAGE * MAX_POD_PAGES);
         return causes.stream()
-                .filter(Cause::telling)
+                .filter(_ -> available == 0)
                 .findFirst()
-                .or(() -> available == 0 ? causes.stream().findFirst() : Optional.empty());
+                .or(() -> Optional.of(new Cause(limit, clock.instant(), false)));
     }
 
     private static Optional<Cause> cause(JsonNode pod) {

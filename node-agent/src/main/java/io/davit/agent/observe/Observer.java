@@ -12,6 +12,7 @@ import io.davit.agent.profile.Slot;
 import io.davit.agent.profile.Unit;
 import io.davit.agent.system.Printable;
 import io.davit.agent.system.Processes;
+import io.davit.proto.agent.v1.AgentFeature;
 import io.davit.proto.agent.v1.ArtifactState;
 import io.davit.proto.agent.v1.BackendState;
 import io.davit.proto.agent.v1.LoadBalancerState;
@@ -56,7 +57,9 @@ public final class Observer {
                 Observation.newBuilder()
                         .setObservedAtMs(host.now().toEpochMilli())
                         .setFacts(facts.read())
-                        .setWithoutSecretDigests(!withSecretDigests);
+                        .setWithoutSecretDigests(!withSecretDigests)
+                        .addFeatures(AgentFeature.AGENT_FEATURE_KEEPS_VOLUMES)
+                        .addFeatures(AgentFeature.AGENT_FEATURE_PAGES_NODES);
         var packages =
                 InstalledPackages.of(
                         catalogue.profiles().stream()

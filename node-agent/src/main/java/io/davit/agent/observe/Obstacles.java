@@ -1,5 +1,6 @@
 package io.davit.agent.observe;
 
+import io.davit.agent.health.LocalData;
 import io.davit.agent.profile.Artifact;
 import io.davit.agent.profile.Directory;
 import io.davit.agent.profile.Port;
@@ -9,13 +10,16 @@ import io.davit.proto.agent.v1.Obstacle;
 import io.davit.proto.agent.v1.ObstacleKind;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What is in a role's way: things at its places that Davit did not make, and ports that other
  * programs hold. Empty directories (made by a package of ours, or the mount point of a data disk)
- * and configuration files that are as their package brought them count as absent.
+ * and configuration files that are as their package brought them count as absent. So do the volumes
+ * that an earlier removal kept.
  */
 public final class Obstacles {
 
@@ -84,27 +88,43 @@ public final class Obstacles {
             return Optional.empty();
         }
         var status = host.status(path);
-        if (status.isEmpty() || status.get().isDirectory() && vacant(profile, path, host)) {
+        if (status.isEmpty()
+                || status.get().isDirectory() && vacant(profile, path, kept(profile, host), host)) {
             return Optional.empty();
         }
         return Optional.of(notOurs(path));
     }
 
-    /** Nothing in it but empty directories that the profile declares, or a file system's own. */
-    private static boolean vacant(Profile profile, String path, ReadOnlyHost host)
+    /** Returns the volumes that a removal kept, with the note that it left beside them. */
+    private static Set<String> kept(Profile profile, ReadOnlyHost host) throws IOException {
+        var note = profile.userData().note();
+        if (note.isEmpty() || host.status(note.get()).isEmpty()) {
+            return Set.of();
+        }
+        var kept = new HashSet<>(LocalData.volumes(profile.userData(), host));
+        kept.add(note.get());
+        return kept;
+    }
+
+    /** Nothing in it but kept volumes, empty declared directories, or a file system's own. */
+    private static boolean vacant(Profile profile, String path, Set<String> kept, ReadOnlyHost host)
             throws IOException {
         for (String name : host.list(path)) {
             String child = path + "/" + name;
             boolean declared =
                     profile.directories().stream()
-                            .anyMatch(directory -> directory.path().equals(child));
+                                    .anyMatch(directory -> directory.path().equals(child))
+                            || (!kept.isEmpty()
+                                    && profile.userData().volumes().stream()
+                                            .anyMatch(area -> area.directory().equals(child)));
             boolean vacant =
                     name.equals("lost+found")
-                            || declared
+                            || kept.contains(child)
+                            || (declared
                                     && host.status(child)
                                             .filter(status -> status.isDirectory())
                                             .isPresent()
-                                    && vacant(profile, child, host);
+                                    && vacant(profile, child, kept, host));
             if (!vacant) {
                 return false;
             }

@@ -84,7 +84,10 @@ final class ControlPlaneProfile {
                         new Probe.Webhooks("webhooks"),
                         new Probe.Workload("workload"),
                         new Probe.PackagedCharts("packaged-charts"),
-                        new Probe.HeldPods("held-pods"))
+                        new Probe.HeldPods("held-pods"),
+                        new Probe.NodePage("node-page"),
+                        new Probe.PersistentVolumes("persistent-volumes"),
+                        new Probe.LocalData("local-data", K3sUnits.USER_DATA))
                 .watched(
                         new Probe.UnitActive("unit", "k3s"),
                         READYZ,

@@ -79,6 +79,13 @@ final class EtcdProfile {
                     DATA,
                     USER);
 
+    /** Anything beside the members' data directories, such as a snapshot saved by hand. */
+    private static final UserData USER_DATA =
+            new UserData(
+                    List.of(),
+                    List.of(UserData.Area.of(DATA, DATA_DIR + "|\\.restoring")),
+                    List.of());
+
     private EtcdProfile() {}
 
     static Profile profile() {
@@ -164,6 +171,7 @@ final class EtcdProfile {
                                 Task.CANCEL_DOWNGRADE))
                 .ports(new Port(2379, false), new Port(2380, false), new Port(2381, true))
                 .probes(
+                        new Probe.LocalData("local-data", USER_DATA),
                         HEALTH,
                         new Probe.EtcdMember("member"),
                         new Probe.UnitLog("log", "etcd"),

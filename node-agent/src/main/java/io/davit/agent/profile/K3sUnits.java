@@ -1,5 +1,6 @@
 package io.davit.agent.profile;
 
+import io.davit.agent.profile.UserData.Area;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -78,6 +79,32 @@ final class K3sUnits {
      */
     private static final UnitParameter RESTORES =
             new UnitParameter("restores", Pattern.compile("([1-9][0-9]{0,5})?"), true);
+
+    /**
+     * K3s creates agent, data and server in its data directory, and its local-path provisioner
+     * creates one directory per volume in storage. The manifests are the packaged components (K3s,
+     * manifests/).
+     */
+    static final UserData USER_DATA =
+            new UserData(
+                    List.of(
+                            Area.of("/var/lib/rancher", "k3s|" + Pattern.quote(UserData.NOTE)),
+                            Area.of("/var/lib/rancher/k3s", "agent|data|server|storage"),
+                            Area.of("/var/lib/rancher/k3s/storage", "")),
+                    List.of(
+                            Area.of("/etc/rancher", "k3s|node"),
+                            Area.of(
+                                    "/etc/rancher/k3s",
+                                    "(config|k3s|registries)\\.yaml|config\\.yaml\\.d|etcd"
+                                            + "|(agent-|next-)?token"),
+                            Area.of("/etc/rancher/k3s/config.yaml.d", "50-davit-.*"),
+                            Area.of("/var/lib/rancher/k3s/agent/pod-manifests", ""),
+                            Area.of("/var/lib/rancher/k3s/server/logs", ""),
+                            Area.of(
+                                    "/var/lib/rancher/k3s/server/manifests",
+                                    "(ccm|coredns|local-storage|rolebindings|runtimes|traefik)\\.yaml"
+                                        + "|metrics-server")),
+                    List.of("/var/lib/longhorn"));
 
     private K3sUnits() {}
 

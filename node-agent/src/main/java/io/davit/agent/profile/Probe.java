@@ -16,6 +16,9 @@ public sealed interface Probe {
     /** As Kubernetes says it of a kubelet: "v1.34.1+k3s1". */
     Pattern VERSION = Pattern.compile("v[0-9][0-9A-Za-z.+-]{0,62}");
 
+    /** Selects a page of a list: empty for the first page, else the token from the previous one. */
+    Pattern PAGE = Pattern.compile("[A-Za-z0-9_=+/-]{0,2048}");
+
     /** The wire name. */
     String name();
 
@@ -82,8 +85,25 @@ public sealed interface Probe {
         }
     }
 
-    /** All nodes in the API, with what Davit changes of them. */
+    /** All nodes in one reply, for controllers that do not know {@link NodePage}. */
     record NodeStates(String name) implements Probe {}
+
+    /** A list that is read one page at a time. Argument page. */
+    sealed interface Paged extends Probe {
+        @Override
+        default Map<String, Pattern> arguments() {
+            return Map.of("page", PAGE);
+        }
+    }
+
+    /** The nodes in the API, with the fields that Davit changes. */
+    record NodePage(String name) implements Paged {}
+
+    /** The PersistentVolumes of type local or hostPath. */
+    record PersistentVolumes(String name) implements Paged {}
+
+    /** The user data on this host, with sizes. */
+    record LocalData(String name, UserData places) implements Paged {}
 
     /** The unit is active. */
     record UnitActive(String name, String unit) implements Probe {}
@@ -129,7 +149,7 @@ public sealed interface Probe {
     /** The node that this host is, by the name in k3s' configuration. */
     record OwnNode(String name, String configFile) implements Probe {}
 
-    /** All nodes in the API, with what each lacks; ok if they can be read. */
+    /** The Ready condition of the first 1,000 nodes; ok if they can be read. */
     record Nodes(String name) implements Probe {}
 
     /** What runs in kube-system and lacks Pods; ok if it can be read. */

@@ -52,6 +52,15 @@ public record Profile(
         blobs = List.copyOf(blobs);
     }
 
+    /** Returns the places of user data, as the role's {@link Probe.LocalData} declares them. */
+    public UserData userData() {
+        return probes.stream()
+                .filter(Probe.LocalData.class::isInstance)
+                .map(probe -> ((Probe.LocalData) probe).places())
+                .findFirst()
+                .orElse(UserData.NONE);
+    }
+
     /** Whether a unit starts without this input too. */
     public boolean optional(String input) {
         return slot(input).map(Slot::optional).orElse(false);

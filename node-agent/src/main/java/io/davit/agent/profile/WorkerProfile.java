@@ -39,7 +39,8 @@ final class WorkerProfile {
                 .probes(
                         K3sUnits.KUBELET,
                         new Probe.K3sEndpoint("endpoint", K3sUnits.TOKEN),
-                        new Probe.UnitLog("log", "k3s-agent"))
+                        new Probe.UnitLog("log", "k3s-agent"),
+                        new Probe.LocalData("local-data", K3sUnits.USER_DATA))
                 .watched(
                         new Probe.UnitActive("unit", "k3s-agent"),
                         K3sUnits.KUBELET,

@@ -28,7 +28,7 @@ final class Messages {
         for (RoleInventory role : observation.getRolesList()) {
             if (part.getRolesCount() > 0 && size + role.getSerializedSize() > ROOM) {
                 reports.add(report(requestId, part.build(), false));
-                part = observation.toBuilder().clearRoles().clearFacts();
+                part = observation.toBuilder().clearRoles().clearFacts().clearFeatures();
                 size = 0;
             }
             part.addRoles(role);

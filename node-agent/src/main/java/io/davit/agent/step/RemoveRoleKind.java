@@ -28,6 +28,8 @@ import java.util.Optional;
  *   <li>Its topmost directories are emptied, not removed: they belong to the package that made
  *       them, or are mount points. Data directories only if that was asked for; kept data is not
  *       ours any more and is in the way of a later role until a person has decided.
+ *   <li>Volumes in those directories stay, unless the step says to erase them ({@link
+ *       KeptVolumes}).
  *   <li>Users and artifacts that no other role declares go; the ledger forgets the role.
  * </ol>
  */
@@ -59,11 +61,10 @@ final class RemoveRoleKind implements StepKind {
             going.add(path);
             effects.add(new Effect.Gone(path));
         }
+        var kept = KeptVolumes.of(step, profile, host);
         for (Directory top : emptied(profile, ledger, destroy)) {
-            going.add("everything in " + top.path());
-            for (String name : host.list(top.path())) {
-                effects.add(new Effect.Gone(top.path() + "/" + name));
-            }
+            going.add("everything in " + top.path() + kept.exception(top.path()));
+            effects.addAll(kept.effects(top.path(), host));
         }
         if (profile.leftovers().isPresent()) {
             going.add("its pods with their mounts, interfaces and packet filter rules");
@@ -143,7 +144,7 @@ final class RemoveRoleKind implements StepKind {
         boolean destroy = destroys(step);
         List<Directory> emptied = emptied(profile, work.ledger(), destroy);
         var left = leftovers(profile, destroy, work);
-        needNoMounts(emptied, left, work);
+        needNoMounts(emptied, left, KeptVolumes.of(step, profile, work.host()), work);
         for (Unit unit : units(profile, work.ledger())) {
             new ServiceControl(unit, guard, work).end(step.getRemoveRole().getWholeCluster());
         }
@@ -154,8 +155,10 @@ final class RemoveRoleKind implements StepKind {
             work.system().files().delete(path);
         }
         work.system().systemd().reload();
+        // Listed again: the provisioner could create volumes until its Pods were stopped.
+        var kept = KeptVolumes.of(step, profile, work.host());
         for (Directory top : emptied) {
-            MountPoints.empty(top.path(), work);
+            kept.empty(top.path(), work);
             // its user is about to go, and the next one might get the same number
             work.system().files().makeDirectory(top.path(), 0755, "root", "root");
         }
@@ -167,7 +170,10 @@ final class RemoveRoleKind implements StepKind {
         if (installsNothing(work.ledger())) {
             HeldPackageSet.forgetAll(work.system().files());
         }
-        return Optional.of("removed role " + profile.role());
+        return Optional.of(
+                "removed role "
+                        + profile.role()
+                        + kept.summary(emptied.stream().map(Directory::path).toList()));
     }
 
     private boolean installsNothing(Ledger ledger) {
@@ -189,13 +195,18 @@ final class RemoveRoleKind implements StepKind {
     }
 
     private static void needNoMounts(
-            List<Directory> emptied, Optional<LeftoversRemoval> left, StepContext work)
+            List<Directory> emptied,
+            Optional<LeftoversRemoval> left,
+            KeptVolumes kept,
+            StepContext work)
             throws StepEnded, IOException, InterruptedException {
         var directories = new ArrayList<String>();
         emptied.forEach(directory -> directories.add(directory.path()));
         left.ifPresent(it -> directories.addAll(it.directories()));
         MountPoints.needNoneBelow(
-                directories, mount -> left.isPresent() && left.get().isOwn(mount), work);
+                directories,
+                mount -> kept.protects(mount) || (left.isPresent() && left.get().isOwn(mount)),
+                work);
     }
 
     private static void removeUsers(Profile profile, StepContext work)

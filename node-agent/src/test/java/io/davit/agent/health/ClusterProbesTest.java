@@ -356,8 +356,9 @@ final class ClusterProbesTest {
                                     ? "{\"metadata\":{\"continue\":\"x\"},\"items\":[{},{},{},{},{}]}"
                                     : "{\"items\":[]}");
                 });
-        assertThat(read("webhooks", Map.of()).ok()).isTrue();
-        assertThat(host.kubeApi().sent()).hasSize(2_000);
+        assertThat(read("webhooks", Map.of()).error())
+                .endsWith("it exceeds the limit of 1000 pages of 20 objects");
+        assertThat(host.kubeApi().sent()).hasSize(1_000);
     }
 
     private String workload(String kind, String resource, int status, String object)

@@ -72,7 +72,8 @@ final class ProbeToWireTest {
                                                         "small",
                                                         "different",
                                                         "Unknown",
-                                                        "v1.33.2+k3s1"))),
+                                                        "v1.33.2+k3s1")),
+                                        "eyJ2Ijo"),
                                 new ProbeDetails.LogLines(
                                         List.of("started", "write: no space left on device")),
                                 new ProbeDetails.Workloads(
@@ -98,9 +99,26 @@ final class ProbeToWireTest {
                                 new ProbeDetails.PackagedCharts(
                                         List.of(new ProbeDetails.PackagedChart("traefik", true))),
                                 new ProbeDetails.HeldPods(
+                                        List.of(new ProbeDetails.HeldPod("shop/db-0", "db", 1, 1))),
+                                new ProbeDetails.PersistentVolumes(
                                         List.of(
-                                                new ProbeDetails.HeldPod(
-                                                        "shop/db-0", "db", 1, 1)))))
+                                                new ProbeDetails.PersistentVolume(
+                                                        "pvc-1",
+                                                        "/var/lib/rancher/k3s/storage/pvc-1_shop_db",
+                                                        "w1",
+                                                        "shop/db",
+                                                        "Retain",
+                                                        "10Gi",
+                                                        true)),
+                                        "eyJ2Ijo"),
+                                new ProbeDetails.LocalData(
+                                        List.of(
+                                                new ProbeDetails.LocalPath(
+                                                        "/var/lib/rancher/k3s/storage/pvc-1_shop_db",
+                                                        ProbeDetails.LocalPath.Kind.VOLUME,
+                                                        4096,
+                                                        true)),
+                                        "100")))
                 .extracting(ProbeToWire::details)
                 .containsExactlyElementsOf(
                         examples.getProbesList().stream().map(WatchedProbe::getDetails).toList());

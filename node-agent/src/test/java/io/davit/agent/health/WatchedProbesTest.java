@@ -129,7 +129,7 @@ final class WatchedProbesTest {
         String group = kind.equals("jobs") ? "batch" : "apps";
         host.kubeApi()
                 .answer(
-                        "GET /apis/" + group + "/v1/namespaces/kube-system/" + kind,
+                        "GET /apis/" + group + "/v1/namespaces/kube-system/" + kind + "?limit=20",
                         200,
                         "{\"items\":[" + items + "]}");
     }
@@ -154,10 +154,10 @@ final class WatchedProbesTest {
                 """);
         kubeSystem(
                 "jobs", "{\"metadata\":{\"name\":\"helm-install\"},\"status\":{\"succeeded\":1}}");
-        String pods = "GET /api/v1/namespaces/kube-system/pods?limit=20&labelSelector=";
+        String pods = "GET /api/v1/namespaces/kube-system/pods?labelSelector=";
         host.kubeApi()
                 .answer(
-                        pods + "k8s-app%3Dkube-dns",
+                        pods + "k8s-app%3Dkube-dns&limit=50",
                         200,
                         """
                         {"items":[{"status":{
@@ -169,7 +169,7 @@ final class WatchedProbesTest {
                                 .formatted(since));
         host.kubeApi()
                 .answer(
-                        pods + "app%3Dsvclb",
+                        pods + "app%3Dsvclb&limit=50",
                         200,
                         """
                         {"items":[{"status":{"containerStatuses":[{"state":{"running":{}}}],

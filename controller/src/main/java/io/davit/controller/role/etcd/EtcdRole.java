@@ -1,6 +1,5 @@
 package io.davit.controller.role.etcd;
 
-import io.davit.controller.plan.AgentWork.Disposal;
 import io.davit.controller.plan.Approval;
 import io.davit.controller.plan.BoundHost;
 import io.davit.controller.plan.EtcdState.Bootstrapped;
@@ -48,8 +47,7 @@ public final class EtcdRole implements EtcdPlanner {
         context.hosts().values().stream()
                 .filter(host -> isLeft(context, draft, host))
                 .forEach(host ->
-                        Removals.removeRole(
-                                draft, host, Role.ETCD, Disposal.DESTROY, false, List.of()));
+                        Removals.removeRole(draft, host, Role.ETCD, context.approval(), List.of()));
     }
 
     /** The host stays, and has what it had as a member. */
