@@ -22,6 +22,7 @@ public final class ReleaseServer implements AutoCloseable {
     private final Map<String, String> links = new ConcurrentHashMap<>();
     private final List<String> requests = Collections.synchronizedList(new ArrayList<>());
     private volatile boolean broken;
+    private volatile boolean everyFile;
     private volatile Map<String, String> rateLimit = Map.of();
 
     public ReleaseServer() throws IOException {
@@ -40,7 +41,9 @@ public final class ReleaseServer implements AutoCloseable {
                 exchange.sendResponseHeaders(403, -1);
                 return;
             }
-            String body = bodies.get(path);
+            boolean assumed =
+                    everyFile && path.startsWith("/files/") && !bodies.containsKey("/releases");
+            String body = assumed ? "checksums" : bodies.get(path);
             if (broken || body == null) {
                 exchange.sendResponseHeaders(broken ? 503 : 404, -1);
                 return;
@@ -62,6 +65,11 @@ public final class ReleaseServer implements AutoCloseable {
     /** Returns the base URL of the release files. */
     public String files() {
         return base() + "/files";
+    }
+
+    /** Serves the files of every version until a test sets the list of releases. */
+    public void publishEveryVersion() {
+        everyFile = true;
     }
 
     /** Answers every request with 403 and these headers, until they are empty again. */

@@ -87,6 +87,7 @@ public final class ClusterBench implements AutoCloseable {
      * @param onlyLooks as a controller in adopt mode
      */
     public ClusterBench(boolean onlyLooks) throws IOException {
+        server.publishEveryVersion();
         var reader = new SpecReader(K3sKeys.standard());
         var releases =
                 K3sReleases.of(
