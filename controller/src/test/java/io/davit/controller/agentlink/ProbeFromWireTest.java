@@ -163,7 +163,12 @@ final class ProbeFromWireTest {
                         ProbeDetails.NodeConditions.class,
                         nodes -> assertThat(nodes.ready()).hasSize(1_000));
         assertThat(read("log_lines {" + "lines: \"x\"".repeat(5_000) + "}"))
-                .isEqualTo(new ProbeDetails.LogLines(java.util.Collections.nCopies(50, "x")));
+                .isInstanceOfSatisfying(
+                        ProbeDetails.LogLines.class,
+                        log ->
+                                assertThat(log.lines())
+                                        .hasSize(50)
+                                        .endsWith("x", "… and 4951 more"));
         assertThat(read("virtual_ip { address: \"" + "1".repeat(100_000) + "\" }"))
                 .isInstanceOfSatisfying(
                         ProbeDetails.VirtualIp.class,
