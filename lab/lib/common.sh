@@ -12,7 +12,6 @@ GATEWAY=$NETWORK.1
 GATEWAY_MAC=02:00:00:00:00:01
 CTL_ADDRESS=$NETWORK.2
 MIRROR_PORT=8080
-TIMEOUT_FACTOR=${DAVIT_LAB_TIMEOUT_FACTOR:-1}
 ARCH=$(dpkg --print-architecture 2>/dev/null || echo unknown)
 
 say() { printf '%s\n' "$*" >&2; }
@@ -34,8 +33,6 @@ usage_error() {
   usage_error "cannot use run name '$RUN' (DAVIT_LAB_RUN): it must match [a-z][a-z0-9-]{0,15}"
 [[ $STATE = /* && $STATE != *[:,[:space:]]* ]] ||
   usage_error "cannot use state folder '$STATE' (DAVIT_LAB): it must be an absolute path without blanks, commas and colons"
-[[ $TIMEOUT_FACTOR =~ ^[1-9][0-9]{0,2}$ ]] ||
-  usage_error "cannot use timeout factor '$TIMEOUT_FACTOR' (DAVIT_LAB_TIMEOUT_FACTOR): expected a whole number from 1 to 999"
 
 # Prefix of every namespace, cgroup and machine name of this run. The hash keeps two state folders
 # with the same run name apart.
@@ -57,7 +54,7 @@ locked() {
 
 # until_true SECONDS COMMAND...: polls ten times a second; fails at the deadline.
 until_true() {
-  local deadline=$((${EPOCHREALTIME/[.,]/} + $1 * TIMEOUT_FACTOR * 1000000))
+  local deadline=$((${EPOCHREALTIME/[.,]/} + $1 * 1000000))
   shift
   until "$@"; do
     ((${EPOCHREALTIME/[.,]/} < deadline)) || return 1

@@ -189,7 +189,7 @@ host_booted() {
 host_await() { # NAME
   if ! { until_true 60 host_listens "$1" && until_true 60 host_booted "$1"; } || host_stopped "$1"; then
     tail -n 15 "$HOSTS/$1/console.log" >&2
-    die "cannot boot $1: it did not come up within $((60 * TIMEOUT_FACTOR)) s (the end of its console is above)" "see $HOSTS/$1/console.log"
+    die "cannot boot $1: it did not come up within 60 s (the end of its console is above)" "see $HOSTS/$1/console.log"
   fi
 }
 
@@ -226,7 +226,7 @@ host_poweroff() { # NAME
   if leader=$(host_leader "$1"); then
     kill -s RTMIN+4 "$leader" 2>/dev/null || true # systemd: power off
     until_true 30 host_stopped "$1" && return 0
-    say "lab: $1 is still up $((30 * TIMEOUT_FACTOR)) s after its power-off; taking its power"
+    say "lab: $1 is still up 30 s after its power-off; taking its power"
   fi
   host_kill "$1"
 }
