@@ -60,7 +60,8 @@ cuts_rules() {
   echo 'table bridge davit {'
   for hook in forward input output; do
     echo "  chain $hook {"
-    echo "    type filter hook $hook priority 0; policy accept;"
+    # At priority 0, br_netfilter would pass forwarded IP packets around this chain.
+    echo "    type filter hook $hook priority -200; policy accept;"
     while read -r one other; do
       one=$(port_of "$one")
       if [ "$other" = '*' ]; then
