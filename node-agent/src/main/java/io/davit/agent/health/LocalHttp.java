@@ -1,5 +1,6 @@
 package io.davit.agent.health;
 
+import io.davit.common.SizeLimit;
 import io.davit.agent.system.Printable;
 import io.davit.common.JavaTls;
 import io.davit.common.Pem;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -112,8 +112,7 @@ final class LocalHttp {
                 return new Answer(status, "");
             }
             try (body) {
-                return new Answer(
-                        status, new String(body.readNBytes(bodyLimit), StandardCharsets.UTF_8));
+                return new Answer(status, new SizeLimit(bodyLimit).readText(body, "the answer"));
             }
         } catch (IOException e) {
             String why = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();

@@ -41,7 +41,7 @@ final class LeftoversTest {
         harness = new EngineHarness(directory);
         outside = harness.host.transientUnits();
         assertThat(harness.one(prepare("worker")).hasChanged()).isTrue();
-        harness.host.write("/sys/fs/cgroup/cgroup.controllers", "cpu memory pids\n");
+        harness.host.write("/sys/fs/cgroup/cgroup.controllers", "cpuset cpu memory pids\n");
         harness.host.write("/sys/fs/cgroup/system.slice/k3s-agent.service/cgroup.procs", "811\n");
         harness.host.write("/sys/fs/cgroup/system.slice/ssh.service/cgroup.procs", "42\n");
         harness.host.write("/sys/fs/cgroup/kubepods.slice/cgroup.procs", "");
