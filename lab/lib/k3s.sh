@@ -30,7 +30,7 @@ k3s_fixes() { # NAME
     grep -q restrict_oom_score_adj "$template.new" || { echo "lab: config.toml has no section of the CRI plugin" >&2; exit 1; }
     mv "$template.new" "$template"
     for unit in k3s k3s-agent; do
-      if systemctl is-active -q "$unit"; then systemctl restart --no-block "$unit"; fi
+      case $(systemctl is-active "$unit") in active | activating) systemctl restart --no-block "$unit" ;; esac
     done
   ' || die "cannot apply the fixes on $1"
 }
