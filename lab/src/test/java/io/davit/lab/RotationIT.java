@@ -271,7 +271,7 @@ class RotationIT {
         assertThat(scaled.nodes()).doesNotContain("worker-10");
         assertThat(cluster.davit("events").ok())
                 .contains("wiped")
-                .contains("what it ran as worker-10 of cluster ha has ended");
+                .contains("removed worker worker-10 of cluster ha from the host");
         String refused =
                 cluster.lab
                         .sh("worker-10", "journalctl -u k3s-agent -o cat --no-pager | tail -n 20")
