@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,8 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("real")
 final class FinishedPodsIT {
 
-    private static final int FINISHED = Integer.getInteger("davit.test.pods", 5_000);
-    private static final int BATCH = 250;
+    private static final int FINISHED = 5_000;
     private static final Duration PATIENCE = Duration.ofMinutes(15);
     private static final Example HOSTS =
             new Example("examples/one-host.yaml", "one", List.of("h1", "w1"));
@@ -85,29 +83,32 @@ final class FinishedPodsIT {
         }
     }
 
-    private static void createFinishedPods(ExampleCluster cluster) throws IOException {
-        for (int first = 0; first < FINISHED; first += BATCH) {
-            create(
-                    cluster,
-                    IntStream.range(first, Math.min(first + BATCH, FINISHED))
-                            .mapToObj(FinishedPodsIT::rejectedPod)
-                            .toList());
-        }
+    /**
+     * Writes evicted Pods straight to etcd, from where the API server serves them like any other.
+     * Through the API each one would need several requests.
+     */
+    private static void createFinishedPods(ExampleCluster cluster) {
+        String script =
+                """
+                pod='{"apiVersion":"v1","kind":"Pod","metadata":{"name":"finished-&","namespace":"default",'
+                pod=$pod'"uid":"finished-&","creationTimestamp":"2025-01-01T00:00:00Z"},'
+                pod=$pod'"spec":{"nodeName":"w1","restartPolicy":"Never","containers":[{"name":"c",'
+                pod=$pod'"image":"none","env":[{"name":"PADDING","value":"'$(printf %02000d 0)'"}]}]},'
+                pod=$pod'"status":{"phase":"Failed","reason":"Evicted"}}'
+                for first in $(seq 1 100 COUNT); do
+                    {
+                        echo
+                        seq $first $((first + 99)) | sed "s|.*|put /registry/pods/default/finished-& $pod|"
+                        printf '\\n\\n'
+                    } | etcdctl --endpoints=https://198.18.0.11:2379 --cacert=/etc/etcd/pki/ca.crt \\
+                        --cert=/etc/etcd/pki/server.crt --key=/etc/etcd/pki/server.key \\
+                        --command-timeout=60s txn >/dev/null || exit
+                done
+                """;
+        cluster.lab.sh("h1", script.replace("COUNT", "" + FINISHED)).ok();
         await().atMost(PATIENCE)
-                .pollInterval(Duration.ofSeconds(20))
+                .pollInterval(Duration.ofSeconds(5))
                 .until(() -> count(cluster, "Failed") == FINISHED);
-    }
-
-    /** The kubelet rejects this Pod because of its node selector, so it ends in phase Failed. */
-    private static String rejectedPod(int number) {
-        return """
-        {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "finished-%d"},
-         "spec": {"nodeName": "w1", "nodeSelector": {"no": "node"}, "restartPolicy": "Never",
-          "automountServiceAccountToken": false,
-          "containers": [{"name": "c", "image": "rancher/mirrored-pause:3.6",
-           "env": [{"name": "PADDING", "value": "%s"}]}]}}
-        """
-                .formatted(number, "x".repeat(2_000));
     }
 
     private static void create(ExampleCluster cluster, List<String> objects) throws IOException {
