@@ -27,13 +27,17 @@ final class FinishedPodsIT {
     private static final String WORKER =
             "    - {name: w1, address: 198.18.0.12, roles: [worker]}\n";
 
+    /**
+     * Has no grace period, so an eviction needs no confirmation from the kubelet. The kubelet
+     * reports the status of all finished Pods first, which takes minutes.
+     */
     private static final String WORKLOAD =
             """
             {"apiVersion": "apps/v1", "kind": "%s", "metadata": {"name": "%2$s"},
              "spec": {"selector": {"matchLabels": {"app": "%2$s"}},
               "template": {"metadata": {"labels": {"app": "%2$s"}},
                "spec": {"nodeSelector": {"kubernetes.io/hostname": "w1"},
-                "terminationGracePeriodSeconds": 1,
+                "terminationGracePeriodSeconds": 0,
                 "containers": [{"name": "c", "image": "rancher/mirrored-pause:3.6"}]}}}}
             """;
 
@@ -94,7 +98,7 @@ final class FinishedPodsIT {
                 pod=$pod'"uid":"finished-&","creationTimestamp":"2025-01-01T00:00:00Z"},'
                 pod=$pod'"spec":{"nodeName":"w1","restartPolicy":"Never","containers":[{"name":"c",'
                 pod=$pod'"image":"none","env":[{"name":"PADDING","value":"'$(printf %02000d 0)'"}]}]},'
-                pod=$pod'"status":{"phase":"Failed","reason":"Evicted"}}'
+                pod=$pod'"status":{"phase":"Failed","reason":"Evicted","qosClass":"BestEffort"}}'
                 for first in $(seq 1 100 COUNT); do
                     {
                         echo
