@@ -1,5 +1,5 @@
-# The cluster that each release builds for ReleaseUpgradeIT. The hosts are not in alphabetical order, and servers and agents both have
-# settings, because releases have rendered such specs differently.
+# The cluster that each release builds for ReleaseUpgradeIT. Servers and agents both have settings, because releases have
+# rendered those in different orders.
 apiVersion: davit/v1
 kind: Cluster
 metadata:

@@ -55,6 +55,7 @@ class ReleaseUpgradeIT {
                     "spec validate -f /root/cluster.yaml");
     private static final String PASSPHRASE = "--passphrase-file=/root/passphrase";
     private static final String DROP_INS = "/etc/rancher/k3s/config.yaml.d";
+    private static final int USAGE_ERROR = 64;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Lab today = new Lab(RUN);
@@ -87,13 +88,13 @@ class ReleaseUpgradeIT {
             Map<String, Set<String>> jsonBefore = jsonFields();
 
             today.tool("lab/stage", "controller").ok();
-            awaitHealthy(cluster);
+            awaitAllRolesOk();
             assertThat(today.sh("ctl", "ls /var/lib/davit/controller").lines())
                     .contains("state.db.format-1");
             assertThat(restarts(cluster, spec)).as("with the old agents").isEmpty();
 
             cluster.davit("agents", "upgrade", "--yes").ok();
-            awaitHealthy(cluster);
+            awaitAllRolesOk();
             assertThat(json("agents").path("agents").valueStream())
                     .hasSameSizeAs(CLUSTER.hosts())
                     .allMatch(agent -> agent.path("state").asString().equals("current"));
@@ -118,6 +119,10 @@ class ReleaseUpgradeIT {
 
     private void buildWithRelease(ExampleCluster cluster, Path spec) {
         cluster.apply(spec).ok();
+        if (ExampleCluster.REAL_K3S) {
+            today.lab("k3s-lab-fixes", "s1").ok();
+            today.lab("k3s-lab-fixes", "w1").ok();
+        }
         // As after a reboot, the agent has not seen this start of the service.
         today.exec("w1", "systemctl", "restart", "k3s-agent").ok();
         awaitHealthy(cluster);
@@ -199,12 +204,26 @@ class ReleaseUpgradeIT {
                 .untilAsserted(() -> cluster.davit("status").ok());
     }
 
+    /**
+     * Until the next apply, the status may report files that today's version renders differently.
+     */
+    private void awaitAllRolesOk() {
+        awaitAgents();
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofSeconds(2))
+                .untilAsserted(() ->
+                        assertThat(
+                                        json("status").findValues("roleStatus").stream()
+                                                .flatMap(JsonNode::valueStream))
+                                .hasSize(7)
+                                .allMatch(role -> role.path("ok").asBoolean()));
+    }
+
     /** Returns the steps of the plan that stop or start a service. */
     private static List<String> restarts(ExampleCluster cluster, Path spec) {
         Lab.Said plan = cluster.plan(spec, "--allow-downtime", "-o", "json");
         JsonNode parsed = new ObjectMapper().readTree(plan.out()).path("plan");
         assertThat(parsed.path("steps").isArray()).as(plan.toString()).isTrue();
-        System.out.println(cluster.plan(spec, "--allow-downtime").out());
         return parsed.path("steps")
                 .valueStream()
                 .filter(step -> step.path("effect").asString().matches("(?i).*(start|stop).*"))
@@ -225,7 +244,10 @@ class ReleaseUpgradeIT {
     }
 
     private JsonNode json(String command) {
-        Lab.Said said = today.sh("ctl", "davit " + command + " -o json");
+        return parsed(today.sh("ctl", "davit " + command + " -o json"));
+    }
+
+    private static JsonNode parsed(Lab.Said said) {
         assertThat(said.out()).as(said.toString()).startsWith("{");
         return new ObjectMapper().readTree(said.out());
     }
@@ -234,7 +256,10 @@ class ReleaseUpgradeIT {
     private Map<String, Set<String>> jsonFields() {
         var fields = new TreeMap<String, Set<String>>();
         for (String command : JSON_COMMANDS) {
-            addFields("", json(command), fields.computeIfAbsent(command, _ -> new TreeSet<>()));
+            Lab.Said said = today.sh("ctl", "davit " + command + " -o json");
+            if (said.exitCode() != USAGE_ERROR) { // an older release may lack the command
+                addFields("", parsed(said), fields.computeIfAbsent(command, _ -> new TreeSet<>()));
+            }
         }
         return fields;
     }

@@ -15,8 +15,7 @@ import java.util.function.Function;
 
 /**
  * What a new protocol breaks of an old one: a message, field, enum value, service or method that is
- * gone (a field or value may go if its number and name are reserved), or that has another type,
- * label, name or home in a oneof.
+ * gone, or that has another type, label, name or home in a oneof.
  */
 final class Compatibility {
 
@@ -60,14 +59,7 @@ final class Compatibility {
                             .filter(f -> f.getNumber() == field.getNumber())
                             .findFirst();
             if (match.isEmpty()) {
-                boolean number =
-                        now.getReservedRangeList().stream()
-                                .anyMatch(r ->
-                                        r.getStart() <= field.getNumber()
-                                                && field.getNumber() < r.getEnd());
-                if (!number || !now.getReservedNameList().contains(field.getName())) {
-                    breaks.add(name + " is gone, and its number and name are not reserved");
-                }
+                breaks.add(name + " is gone");
                 continue;
             }
             field(name, old, field, now, match.get());

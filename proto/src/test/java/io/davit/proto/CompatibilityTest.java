@@ -13,18 +13,19 @@ import io.davit.proto.agent.v1.Observation;
 import io.davit.proto.agent.v1.ProbeDetails;
 import io.davit.proto.agent.v1.Step;
 import io.davit.proto.operator.v1.PlanRequest;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Holds today's protocol to the one last released, {@code released.binpb}. A release writes it
- * anew: {@code mvn -pl proto test -Ddavit.write-released=true}.
- */
+/** Verifies today's protocol against that of each release; see released/README.md. */
 class CompatibilityTest {
 
-    private static final Path RELEASED = Path.of("../released/147a85a3/released.binpb");
+    private static final Path RELEASES = Path.of("../released");
 
     private static FileDescriptorSet today() {
         var set = FileDescriptorSet.newBuilder();
@@ -43,16 +44,34 @@ class CompatibilityTest {
         return set.build();
     }
 
-    private static FileDescriptorSet released() throws Exception {
-        if (Boolean.getBoolean("davit.write-released")) {
-            Files.write(RELEASED, today().toByteArray());
+    static List<Path> protocols() throws IOException {
+        try (var files = Files.walk(RELEASES, 2)) {
+            return files.filter(it -> it.toString().endsWith(".binpb")).sorted().toList();
         }
-        return FileDescriptorSet.parseFrom(Files.readAllBytes(RELEASED));
     }
 
-    @Test
-    void nothingReleasedIsTakenBack() throws Exception {
-        assertThat(Compatibility.breaks(released(), today())).isEmpty();
+    private static FileDescriptorSet released() throws IOException {
+        return FileDescriptorSet.parseFrom(
+                Files.readAllBytes(RELEASES.resolve("147a85a3/protocol.binpb")));
+    }
+
+    /** Release 147a85a3 changed parts of the protocol of 6719f907. Those differences are listed. */
+    @ParameterizedTest
+    @MethodSource("protocols")
+    void nothingReleasedIsTakenBack(Path protocol) throws Exception {
+        var released = FileDescriptorSet.parseFrom(Files.readAllBytes(protocol));
+        List<String> known =
+                protocol.startsWith(RELEASES.resolve("6719f907"))
+                        ? Files.readAllLines(
+                                Path.of("src/test/resources/differences-from-6719f907.txt"))
+                        : List.of();
+
+        assertThat(Compatibility.breaks(released, today())).isEqualTo(known);
+    }
+
+    /** Writes today's protocol to the file in the argument, for a new release. */
+    public static void main(String[] arguments) throws IOException {
+        Files.write(Path.of(arguments[0]), today().toByteArray(), StandardOpenOption.CREATE_NEW);
     }
 
     @Test
@@ -92,7 +111,7 @@ class CompatibilityTest {
     }
 
     @Test
-    void aReservedFieldMayGo() throws Exception {
+    void aFieldMayNotGoEvenIfItIsReserved() throws Exception {
         var released = released();
         var file = released.getFile(0);
         var message = file.getMessageType(0);
@@ -108,6 +127,6 @@ class CompatibilityTest {
                 released.toBuilder()
                         .setFile(0, file.toBuilder().setMessageType(0, without))
                         .build();
-        assertThat(Compatibility.breaks(released, now)).isEmpty();
+        assertThat(Compatibility.breaks(released, now)).hasSize(1);
     }
 }

@@ -73,6 +73,17 @@ public record ClusterCondition(
         return readings.cluster().spec().cluster().hosts();
     }
 
+    /** Returns the condition as it would be if every host matched the applied spec. */
+    public ClusterCondition withoutDrift() {
+        var rest = findings.stream().filter(it -> !(it instanceof Finding.NotAsApplied)).toList();
+        return new ClusterCondition(
+                faultTolerance.isExceeded() ? Health.DOWN : worst(rest),
+                rest,
+                faultTolerance,
+                nearestExpiry,
+                oldestReport);
+    }
+
     /** What is wrong beside the roles. */
     public List<Finding> problems() {
         return findings.stream().filter(finding -> !(finding instanceof RoleNotOk)).toList();

@@ -63,7 +63,9 @@ final class UpgradeGate {
             }
         }
         for (String cluster : touched) {
-            var now = fleet.condition(cluster);
+            // A new version may render files differently, which shows as drift until the next
+            // apply.
+            var now = fleet.condition(cluster).map(ClusterCondition::withoutDrift);
             var before = upgrade.health().getOrDefault(cluster, Health.HEALTHY);
             if (now.isPresent() && now.get().health().isWorseThan(before)) {
                 String why =

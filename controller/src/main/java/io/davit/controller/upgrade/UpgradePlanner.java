@@ -7,6 +7,7 @@ import io.davit.controller.agentlink.AgentBuilds.RunningAgent;
 import io.davit.controller.audit.Actor;
 import io.davit.controller.execute.Timer;
 import io.davit.controller.plan.Blocker;
+import io.davit.controller.status.ClusterCondition;
 import io.davit.controller.status.Health;
 import io.davit.controller.upgrade.AgentUpgrades.Accepted;
 import io.davit.controller.upgrade.AgentUpgrades.Answer;
@@ -143,6 +144,7 @@ final class UpgradePlanner {
                                 .orElse(host));
                 if (!member.cluster().isEmpty() && !health.containsKey(member.cluster())) {
                     fleet.condition(member.cluster())
+                            .map(ClusterCondition::withoutDrift)
                             .ifPresent(now -> health.put(member.cluster(), now.health()));
                 }
             }

@@ -54,6 +54,17 @@ class StatusMessagesTest {
     }
 
     @Test
+    void deprecatedFieldsRepeatTheNewOnes() {
+        ha.watched("e1", Role.ETCD, probe("health", ProbeState.OK, 300, "", 0));
+        var status = StatusMessages.cluster(ha.virtualIpOn("e1", "e2").read());
+
+        assertThat(status.getProblemsList()).containsExactly(status.getFindings(0).getError());
+        var etcd = status.getHosts(0).getRoleStatus(0);
+        assertThat(etcd.getStanding()).isEqualTo(etcd.getState()).isEqualTo("ok");
+        assertThat(etcd.getProbes(0).getStanding()).isEqualTo("ok");
+    }
+
+    @Test
     void whoHasTheVirtualIpIsTold() {
         assertThat(text(ha)).containsPattern("endpoint .*, virtual IP on e1\n");
         assertThat(text(ha.virtualIpOn("e1", "e2")))

@@ -17,7 +17,9 @@ import io.davit.controller.plan.AgentWork.Disposal;
 import io.davit.controller.plan.Approval;
 import io.davit.controller.plan.Blocker;
 import io.davit.controller.plan.CredentialRotation;
+import io.davit.controller.plan.Effect;
 import io.davit.controller.plan.Plan;
+import io.davit.controller.plan.Step;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +70,27 @@ class ClusterLifecycleTest {
         assertThat(bench.apply(Specs.SMALL, bench.planned(Specs.SMALL)))
                 .isInstanceOf(Started.class);
         bench.idle();
+    }
+
+    @Test
+    void rotatingTheAgentTokenRestartsK3sButNotEtcd() throws Exception {
+        bringUp();
+        var request =
+                new Request.Apply(
+                        Specs.SMALL.getBytes(StandardCharsets.UTF_8),
+                        Approval.of(true),
+                        Set.of(),
+                        CredentialRotation.of(false, true),
+                        Set.of(),
+                        "",
+                        "");
+
+        var planned = (ClusterLifecycle.Planned) bench.lifecycle.preview(ClusterBench.ANN, request);
+
+        assertThat(planned.plan().steps())
+                .filteredOn(step -> step.effect() == Effect.RESTART)
+                .extracting(Step::host)
+                .containsExactlyInAnyOrder("s1", "w1", "w2");
     }
 
     /** The version before knew no such rule, and accepted it. */

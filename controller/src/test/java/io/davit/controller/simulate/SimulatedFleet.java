@@ -218,6 +218,12 @@ public final class SimulatedFleet implements Agents {
         file.content = all;
     }
 
+    /** Replaces the content of a file. */
+    public synchronized void overwrite(HostId id, String role, String slot, String text) {
+        host(id).role(role).slot(slot).content = new byte[0];
+        edit(id, role, slot, text);
+    }
+
     /** What a file holds. */
     public synchronized String content(HostId id, String role, String slot) {
         return new String(

@@ -363,6 +363,14 @@ class AgentUpgradesTest {
         assertThat(causes().getFirst()).contains("cluster c is degraded").contains("readyz");
     }
 
+    @Test
+    void filesThatTheNewVersionRendersDifferentlyDoNotStopTheUpgrade() throws Exception {
+        begin("w1", "w2", "s1");
+        await().until(() -> !replaced().isEmpty());
+        fleet.condition = TestReadings.of(Specs.HA).notAsApplied("w1", "unit file").condition();
+        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.DONE);
+    }
+
     private static ClusterCondition degraded() {
         return TestReadings.of(Specs.HA)
                 .failed("s1", Role.CONTROL_PLANE, "readyz", "503")

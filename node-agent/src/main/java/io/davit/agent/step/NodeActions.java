@@ -143,6 +143,7 @@ final class NodeActions {
                 });
         wanted.labels().forEach(labels::put);
         ObjectNode annotations = metadata.putObject("annotations");
+        annotations.putNull(KubeNode.OLD_LABELS_AND_TAINTS);
         if (wanted.equals(LabelsAndTaints.NONE)) {
             annotations.putNull(LabelsAndTaints.ANNOTATION);
         } else {

@@ -10,6 +10,9 @@ public final class KubeNode {
     /** Annotation: the cluster that Davit cordoned the node for. */
     public static final String CORDONED_BY = "davit.io/cordoned-by";
 
+    /** The name that release 6719f907 used for {@link LabelsAndTaints#ANNOTATION}. */
+    public static final String OLD_LABELS_AND_TAINTS = "davit.io/marks";
+
     private KubeNode() {}
 
     /** The cluster that Davit cordoned it for; empty where it was not Davit. */
@@ -34,7 +37,8 @@ public final class KubeNode {
 
     /** The labels and taints that are Davit's, whether or not the node still has them. */
     public static LabelsAndTaints owned(JsonNode node) {
-        String text = annotation(node, LabelsAndTaints.ANNOTATION);
+        String current = annotation(node, LabelsAndTaints.ANNOTATION);
+        String text = current.isEmpty() ? annotation(node, OLD_LABELS_AND_TAINTS) : current;
         try {
             return text.isEmpty() ? LabelsAndTaints.NONE : LabelsAndTaints.parse(text);
         } catch (IllegalArgumentException e) {

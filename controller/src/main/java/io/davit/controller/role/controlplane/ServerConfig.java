@@ -7,7 +7,6 @@ import io.davit.controller.spec.ClusterSpec.HostSpec;
 import io.davit.controller.spec.PassedFlags;
 import io.davit.controller.spec.Role;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,16 +42,14 @@ final class ServerConfig {
     }
 
     /**
-     * Renders the same settings as release 6719f907 did: without {@code flannel-iface}, with the
-     * agent's keys first, and with the etcd members in the order of the spec.
+     * Renders the same settings as release 6719f907 did: without {@code flannel-iface}, and with
+     * the agent's keys first.
      */
     static String renderEarlierForm(
             K3sKeys keys, ClusterSpec spec, HostSpec host, List<String> etcd) {
         var passedThrough = new LinkedHashMap<String, Object>(spec.agent());
         passedThrough.putAll(spec.serverKeys());
-        List<String> order = spec.hosts().stream().map(HostSpec::address).toList();
-        List<String> members = etcd.stream().sorted(Comparator.comparing(order::indexOf)).toList();
-        return render(keys, spec, host, members, Optional.empty(), passedThrough);
+        return render(keys, spec, host, etcd, Optional.empty(), passedThrough);
     }
 
     private static String render(
