@@ -35,6 +35,10 @@ final class DocumentationStory {
                     Map.entry(
                             "davit serve --config /etc/davit/controller.yaml",
                             "davit.service runs it, until it is stopped"),
+                    Map.entry(
+                            "$nrconf{override_rc}{qr(^(davit|davit-agent|haproxy|keepalived|etcd"
+                                    + "|k3s|k3s-agent)\\.service$)} = 0;",
+                            "a needrestart setting, not a command"),
                     Map.entry("davit status prod --watch", "goes on until Ctrl-C"),
                     Map.entry("davit apply -f cluster.yaml --unreachable worker-3", GIVEN_UP),
                     Map.entry("davit apply -f cluster.yaml --yes --unreachable worker-3", GIVEN_UP),

@@ -210,7 +210,7 @@ final class K3sUpgradeRules {
                     Blocker.of(
                             "no control-plane host tells how the nodes do, and k3s gets another"
                                     + " version only in a cluster that is well",
-                            "mend the control plane first (davit status): apply with k3s.version: %s first"
+                            "repair the control plane first (davit status): apply with k3s.version: %s first"
                                     .formatted(ofServers)));
             return;
         }

@@ -223,7 +223,7 @@ final class Nodes {
                         Blocker.of(
                                         "cannot start it in the place of another machine: no"
                                                 + " control-plane host can say which node that was",
-                                        "mend the control plane first (davit status)")
+                                        "repair the control plane first (davit status)")
                                 .at(host.name()));
             }
             delete(host, Why.REPLACED, List.of());

@@ -180,10 +180,11 @@ public final class Removals {
         if (context.isServerComing() || memberStarts) {
             return "";
         }
-        return "mend the control plane first (davit status): "
+        return "repair the control plane first (davit status): "
                 + (context.hosts().containsKey(host.name())
                         ? "give it its roles again, apply, and take them away then"
-                        : "put this host back into the spec, apply, and take it out again");
+                        : "put this host back into the spec, apply, and take it out again")
+                + "; if it is healthy, run davit agents upgrade";
     }
 
     /** Load balancers that nobody reaches bring clients to the servers that they know. */

@@ -109,7 +109,7 @@ final class Remedies {
             }
         } else if (find(
                         why,
-                        "^mend the control plane first|^add the new load balancers and apply"
+                        "^repair the control plane first|^add the new load balancers and apply"
                                 + "|put this one back into the spec|^keep the one that goes in the"
                                 + " file")
                 .isPresent()) {

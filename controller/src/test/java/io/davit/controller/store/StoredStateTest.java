@@ -96,7 +96,7 @@ class StoredStateTest {
                 .hasSameSizeAs(tables.keySet());
         try (var files = Files.list(GOLDEN)) {
             assertThat(files.map(file -> file.getFileName().toString().replaceAll("\\..*", "")))
-                    .containsOnlyElementsOf(tables.keySet());
+                    .hasSameElementsAs(tables.keySet());
         }
     }
 

@@ -20,7 +20,8 @@ final class RebootRules {
             draft.block(
                     Blocker.of(
                             "cannot drain nodes: no control-plane host answers",
-                            "mend the control plane first (davit status)"));
+                            "repair the control plane first (davit status); if it is healthy, run"
+                                + " davit agents upgrade"));
         }
         for (Role role : Role.values()) {
             oneAtATime(context, hosts, role, draft);
