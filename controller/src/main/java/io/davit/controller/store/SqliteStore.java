@@ -50,7 +50,7 @@ public final class SqliteStore implements StateStore {
      * @throws StoreException if the file cannot be opened, or its format is newer or unknown
      */
     public static SqliteStore open(Path file) {
-        return open(file, Migration.ALL);
+        return open(file, Migration.all());
     }
 
     static SqliteStore open(Path file, List<Migration> migrations) {

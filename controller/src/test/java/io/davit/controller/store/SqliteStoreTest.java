@@ -75,7 +75,7 @@ class SqliteStoreTest extends StateStoreContract {
 
     /** Returns today's migrations, followed by these. */
     private static List<Migration> after(Migration... more) {
-        return Stream.concat(Migration.ALL.stream(), Stream.of(more)).toList();
+        return Stream.concat(Migration.all().stream(), Stream.of(more)).toList();
     }
 
     @Test
@@ -101,7 +101,7 @@ class SqliteStoreTest extends StateStoreContract {
             assertThat(again.read("pool/a").orElseThrow().content()).contains("nick");
         }
         assertThatThrownBy(this::open)
-                .hasMessageContaining("its format is " + (Migration.ALL.size() + 3));
+                .hasMessageContaining("its format is " + (Migration.all().size() + 3));
     }
 
     @Test

@@ -46,7 +46,7 @@ class StoredStateTest {
 
     private static final Path GOLDEN = Path.of("src/test/resources/stored");
 
-    private static final int NEWEST = 1 + Migration.ALL.size();
+    private static final int NEWEST = 1 + Migration.all().size();
 
     /** Of the audit chain and of sealed secrets. */
     private static final Secret KEY = Secret.of(new byte[32]);

@@ -21,7 +21,7 @@ final class RebootRules {
                     Blocker.of(
                             "cannot drain nodes: no control-plane host answers",
                             "repair the control plane first (davit status); if it is healthy, run"
-                                + " davit agents upgrade"));
+                                    + " davit agents upgrade"));
         }
         for (Role role : Role.values()) {
             oneAtATime(context, hosts, role, draft);

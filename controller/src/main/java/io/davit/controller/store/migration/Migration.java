@@ -10,7 +10,9 @@ public interface Migration {
      * All migrations, oldest first: the n-th converts format n to format n + 1. A migration that
      * has been released is never changed or removed.
      */
-    List<Migration> ALL = List.of(new ToFormat2());
+    static List<Migration> all() {
+        return List.of(new ToFormat2());
+    }
 
     /**
      * Checks, without writing, that this migration can convert the state.
