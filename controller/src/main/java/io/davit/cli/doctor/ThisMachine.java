@@ -1,7 +1,7 @@
 package io.davit.cli.doctor;
 
-import io.davit.common.SizeLimit;
 import io.davit.common.AtomicFiles;
+import io.davit.common.SizeLimit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

@@ -1,6 +1,5 @@
 package io.davit.controller.agentlink;
 
-import java.util.ArrayList;
 import io.davit.common.Names;
 import io.davit.controller.observe.AgentFeature;
 import io.davit.controller.observe.HostFacts;
@@ -9,6 +8,7 @@ import io.davit.controller.observe.RoleInventory;
 import io.davit.proto.agent.v1.ObstacleKind;
 import io.davit.proto.agent.v1.Outcome;
 import io.davit.proto.agent.v1.StepPhase;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

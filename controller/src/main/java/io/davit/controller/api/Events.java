@@ -1,8 +1,8 @@
 package io.davit.controller.api;
 
-import io.davit.controller.audit.AuditRow;
 import io.davit.common.HostId;
 import io.davit.controller.access.Answers;
+import io.davit.controller.audit.AuditRow;
 import io.davit.controller.audit.AuditTrail;
 import io.davit.controller.cluster.AcceptedClusters;
 import io.davit.controller.cluster.KnownClusters;

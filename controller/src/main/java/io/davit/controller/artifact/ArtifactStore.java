@@ -1,11 +1,11 @@
 package io.davit.controller.artifact;
 
-import io.davit.controller.internet.RateLimitedException;
 import io.davit.common.AtomicFiles;
 import io.davit.common.Digests;
 import io.davit.controller.disk.Room;
 import io.davit.controller.execute.ArtifactCatalog.ArtifactException;
 import io.davit.controller.execute.ArtifactStaging;
+import io.davit.controller.internet.RateLimitedException;
 import io.davit.controller.plan.Catalog.ArtifactFile;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package io.davit.controller.artifact;
 
+import io.davit.controller.internet.InternetClient;
 import io.davit.controller.internet.RateLimitedException;
 import io.davit.controller.internet.TlsFailure;
-import io.davit.controller.internet.InternetClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,9 +1,9 @@
 package io.davit.controller.audit;
 
-import java.util.stream.Stream;
 import io.davit.controller.store.Reads;
 import io.davit.controller.store.Records;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The audit rows, for reading. */
 public final class AuditTrail {

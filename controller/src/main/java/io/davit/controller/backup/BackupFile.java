@@ -1,8 +1,8 @@
 package io.davit.controller.backup;
 
-import io.davit.common.SizeLimit;
 import io.davit.common.AtomicFiles;
 import io.davit.common.Secret;
+import io.davit.common.SizeLimit;
 import io.davit.controller.disk.NewFile;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;

@@ -1,7 +1,7 @@
 package io.davit.controller.backup;
 
-import io.davit.common.SizeLimit;
 import io.davit.common.Secret;
+import io.davit.common.SizeLimit;
 import io.davit.controller.clusterpki.EscrowImport;
 import io.davit.controller.clusterpki.MaterialCopy;
 import io.davit.controller.snapshot.Snapshot;

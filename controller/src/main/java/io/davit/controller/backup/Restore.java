@@ -1,11 +1,11 @@
 package io.davit.controller.backup;
 
-import io.davit.common.SizeLimit;
 import io.davit.common.AtomicFiles;
 import io.davit.common.AtomicFiles.Ownership;
 import io.davit.common.Digests;
 import io.davit.common.Names;
 import io.davit.common.Secret;
+import io.davit.common.SizeLimit;
 import io.davit.controller.agentlink.StoredEpoch;
 import io.davit.controller.audit.Actor;
 import io.davit.controller.audit.Change;

@@ -1,7 +1,7 @@
 package io.davit.controller.internet;
 
-import java.security.InvalidAlgorithmParameterException;
 import io.davit.common.Names;
+import java.security.InvalidAlgorithmParameterException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;

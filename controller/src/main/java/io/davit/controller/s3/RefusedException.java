@@ -1,8 +1,8 @@
 package io.davit.controller.s3;
 
-import java.net.http.HttpResponse;
 import io.davit.common.Names;
 import java.io.IOException;
+import java.net.http.HttpResponse;
 import java.util.Set;
 
 /** The store answers, and does not do it. */

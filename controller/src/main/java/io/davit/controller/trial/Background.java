@@ -1,7 +1,7 @@
 package io.davit.controller.trial;
 
-import io.davit.common.SizeLimit;
 import io.davit.common.Names;
+import io.davit.common.SizeLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

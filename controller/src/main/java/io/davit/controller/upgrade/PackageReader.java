@@ -1,9 +1,9 @@
 package io.davit.controller.upgrade;
 
-import io.davit.common.SizeLimit;
 import io.davit.common.DavitVersion;
 import io.davit.common.Digests;
 import io.davit.common.Names;
+import io.davit.common.SizeLimit;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,5 @@
 package io.davit.controller.versions;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import io.davit.controller.release.KnownReleases;
 import io.davit.controller.release.ReleaseAnswers;
 import io.davit.controller.release.ReleaseAnswers.BadAnswerException;
@@ -10,6 +8,8 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The list of K3s' releases, in the form of GitHub's API: pages that name the next one in their

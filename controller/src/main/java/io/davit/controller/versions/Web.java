@@ -1,8 +1,8 @@
 package io.davit.controller.versions;
 
+import io.davit.controller.internet.InternetClient;
 import io.davit.controller.internet.RateLimitedException;
 import io.davit.controller.internet.TlsFailure;
-import io.davit.controller.internet.InternetClient;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

@@ -1,6 +1,5 @@
 package io.davit.controller.artifact;
 
-import io.davit.controller.PrivateCaServer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.davit.common.Digests;
+import io.davit.controller.PrivateCaServer;
 import io.davit.controller.disk.Room;
 import io.davit.controller.execute.ArtifactCatalog.ArtifactException;
 import io.davit.controller.plan.Catalog;

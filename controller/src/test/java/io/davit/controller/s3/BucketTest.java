@@ -1,12 +1,10 @@
 package io.davit.controller.s3;
 
-import java.util.Map;
-import java.util.function.Function;
-import io.davit.controller.PrivateCaServer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.davit.common.AtomicFiles;
+import io.davit.controller.PrivateCaServer;
 import io.davit.controller.TestClock;
 import java.io.IOException;
 import java.net.URI;
@@ -14,7 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,8 @@
 package io.davit.controller.versions;
 
-import io.davit.controller.PrivateCaServer;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.davit.controller.PrivateCaServer;
 import io.davit.controller.ReleaseServer;
 import io.davit.controller.TestClock;
 import io.davit.controller.release.K3sVersion;
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,9 +1,9 @@
 package io.davit.agent.health;
 
-import io.davit.common.SizeLimit;
 import io.davit.agent.system.Printable;
 import io.davit.common.JavaTls;
 import io.davit.common.Pem;
+import io.davit.common.SizeLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

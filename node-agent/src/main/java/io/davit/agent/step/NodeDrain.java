@@ -1,6 +1,5 @@
 package io.davit.agent.step;
 
-import java.util.Collections;
 import io.davit.agent.json.Json;
 import io.davit.agent.system.KubeApi;
 import io.davit.agent.system.KubeApi.Answer;
@@ -9,6 +8,7 @@ import io.davit.agent.system.KubeNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

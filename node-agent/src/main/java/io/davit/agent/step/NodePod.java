@@ -1,12 +1,12 @@
 package io.davit.agent.step;
 
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import io.davit.agent.json.Json;
 import io.davit.agent.system.KubeApi;
 import io.davit.agent.system.KubeApi.Answer;
 import io.davit.agent.system.KubeApi.Request;
 import io.davit.agent.system.KubePod;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;

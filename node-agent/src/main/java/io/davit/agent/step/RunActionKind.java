@@ -1,6 +1,5 @@
 package io.davit.agent.step;
 
-import io.davit.common.SizeLimit;
 import io.davit.agent.observe.ReadOnlyHost;
 import io.davit.agent.profile.Action;
 import io.davit.agent.profile.Profile;
@@ -8,6 +7,7 @@ import io.davit.agent.system.Command;
 import io.davit.agent.system.LocalSocket;
 import io.davit.agent.system.Printable;
 import io.davit.common.Names;
+import io.davit.common.SizeLimit;
 import io.davit.proto.agent.v1.RunAction;
 import io.davit.proto.agent.v1.Step;
 import java.io.IOException;

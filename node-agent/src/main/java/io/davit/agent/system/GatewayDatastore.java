@@ -1,9 +1,9 @@
 package io.davit.agent.system;
 
-import io.davit.common.SizeLimit;
 import io.davit.agent.json.Json;
 import io.davit.common.ConfigYaml;
 import io.davit.common.Secret;
+import io.davit.common.SizeLimit;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

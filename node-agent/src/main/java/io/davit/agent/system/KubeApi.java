@@ -1,8 +1,8 @@
 package io.davit.agent.system;
 
-import java.util.Optional;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 
 /** The Kubernetes API of the k3s server on this host, asked as its admin. */
 public interface KubeApi {

@@ -1,11 +1,11 @@
 package io.davit.agent.system;
 
 import io.davit.common.SizeLimit;
-import java.nio.channels.Channels;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,8 +1,7 @@
 package io.davit.agent.system;
 
-import java.util.Optional;
-import io.davit.common.SizeLimit;
 import io.davit.common.Digests;
+import io.davit.common.SizeLimit;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -14,6 +13,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,5 @@
 package io.davit.agent.system;
 
-import io.davit.common.SizeLimit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.davit.common.Keys;
 import io.davit.common.Pem;
+import io.davit.common.SizeLimit;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
