@@ -94,7 +94,8 @@ final class HaproxyConfig {
     /**
      * When a server is marked down its sessions end, also those that still try to reach it. So one
      * that falls silent gets no more at once, and the last has gone elsewhere by then. Not while
-     * any is drained or down: {@code use-server} knows of no drain. RATIONALE.md has the times.
+     * any is drained or down: {@code use-server} knows of no drain. For the times, see
+     * docs/design/load-balancing.md.
      */
     private static void appendDetours(StringBuilder text, List<HostSpec> servers) {
         for (int i = 0; i < servers.size(); i++) {
