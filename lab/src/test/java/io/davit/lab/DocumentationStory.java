@@ -40,6 +40,16 @@ final class DocumentationStory {
                                     + "|k3s|k3s-agent)\\.service$)} = 0;",
                             "a needrestart setting, not a command"),
                     Map.entry("davit status prod --watch", "goes on until Ctrl-C"),
+                    Map.entry("kubectl get nodes", "./quickstart runs it"),
+                    Map.entry("kubectl run hello --image=nginx", "the lab has no image registry"),
+                    Map.entry("kubectl get pod hello --watch", "runs until Ctrl-C"),
+                    Map.entry(
+                            "davit plan -f cluster.yaml -o json > plan.json || [ $? -eq 2 ]",
+                            "typed with a pipe to jq instead of a file"),
+                    Map.entry(
+                            "davit apply -f cluster.yaml --plan-digest \"$(jq -r .plan.digest"
+                                    + " plan.json)\"",
+                            "needs plan.json: ClusterLifecycleTest tests the digest"),
                     Map.entry("davit apply -f cluster.yaml --unreachable worker-3", GIVEN_UP),
                     Map.entry("davit apply -f cluster.yaml --yes --unreachable worker-3", GIVEN_UP),
                     Map.entry("davit apply -f cluster.yaml --replace worker-2", REPLACED),
