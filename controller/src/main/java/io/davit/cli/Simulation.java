@@ -44,9 +44,7 @@ final class Simulation {
         }
         var losses =
                 lost.isEmpty()
-                        ? spec.hosts().stream()
-                                .map(host -> Survival.without(spec, Set.of(host.name())))
-                                .toList()
+                        ? Survival.withoutEach(spec)
                         : List.of(Survival.without(spec, Set.copyOf(lost)));
         out.show(
                 json(losses),
@@ -65,10 +63,7 @@ final class Simulation {
     private static ClusterSpec spec(SpecFile file) {
         var read = new SpecReader(K3sKeys.standard()).read(file.read(), new OfflineVersions());
         if (!read.problems().isEmpty() || read.spec().isEmpty()) {
-            var problems =
-                    read.problems().stream()
-                            .map(it -> PlanMessages.problem(file.shown(), it))
-                            .toList();
+            var problems = PlanMessages.problems(file.shown(), read.problems());
             throw new CliException(
                     ExitCode.FAILED,
                     PlanText.problems(problems).stripTrailing(),

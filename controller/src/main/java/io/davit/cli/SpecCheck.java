@@ -22,8 +22,7 @@ final class SpecCheck {
         var read = new SpecReader(K3sKeys.standard()).read(file.read(), versions);
         // the same JSON as that of davit plan, which reports the same problems
         var answer = PlanResponse.newBuilder();
-        read.problems()
-                .forEach(problem -> answer.addProblems(PlanMessages.problem(shown, problem)));
+        answer.addAllProblems(PlanMessages.problems(shown, read.problems()));
         out.show(
                 answer.build(),
                 () -> {
@@ -31,7 +30,8 @@ final class SpecCheck {
                         out.line(PlanText.problems(answer.getProblemsList()).stripTrailing());
                         return;
                     }
-                    out.line(shown + " is a spec");
+                    out.line(shown + " is valid");
+                    read.notes().warnings().forEach(warning -> out.line("warning: " + warning));
                     versions.notChecked().forEach(what -> out.line("not checked: " + what));
                     out.line("next: davit plan -f " + file.name());
                 });

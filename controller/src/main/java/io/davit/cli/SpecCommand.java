@@ -125,7 +125,7 @@ final class SpecCommand {
             },
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
-                "0:the file is a spec",
+                "0:the file is valid",
                 "1:a defect of the davit command itself",
                 "3:it has problems",
                 "64:the command line is wrong, or there is no such file"

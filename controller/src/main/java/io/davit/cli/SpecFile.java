@@ -2,7 +2,10 @@ package io.davit.cli;
 
 import io.davit.cli.client.CliException;
 import io.davit.cli.client.ExitCode;
+import io.davit.controller.spec.SpecReader;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -11,9 +14,6 @@ import picocli.CommandLine.Option;
 /** The spec that a person names on the command line; {@code -} is standard input. */
 final class SpecFile {
 
-    /** As the controller's own limit. */
-    private static final int MAX_BYTES = 1 << 20;
-
     @Option(
             names = {"-f", "--file"},
             required = true,
@@ -21,14 +21,11 @@ final class SpecFile {
             description = "The cluster's spec; - for standard input.")
     private String file = "";
 
-    /** The file's content, read now. */
+    /** Returns the file's content as UTF-8. At most one byte past the limit is read. */
     byte[] read() {
         byte[] bytes;
-        try {
-            bytes =
-                    file.equals("-")
-                            ? System.in.readNBytes(MAX_BYTES + 1)
-                            : Files.readAllBytes(Path.of(file));
+        try (var in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
+            bytes = in.readNBytes(SpecReader.MAX_BYTES + 1);
         } catch (NoSuchFileException e) {
             throw new CliException(
                     ExitCode.USAGE,
@@ -38,13 +35,28 @@ final class SpecFile {
             throw new CliException(
                     ExitCode.USAGE, "cannot read " + file + ": " + e.getMessage(), "");
         }
-        if (bytes.length > MAX_BYTES) {
+        if (bytes.length > SpecReader.MAX_BYTES) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "cannot read " + file + ": it has more than 1 MiB",
+                    "cannot read %s: it is larger than the limit of %d MiB"
+                            .formatted(file, SpecReader.MAX_BYTES >> 20),
                     "davit spec example shows what a spec looks like");
         }
-        return bytes;
+        return asUtf8(bytes);
+    }
+
+    /** Converts UTF-16, which Windows PowerShell writes. A spec starts with an ASCII character. */
+    static byte[] asUtf8(byte[] bytes) {
+        int start = bytes.length < 2 ? -1 : (bytes[0] & 0xFF) << 8 | (bytes[1] & 0xFF);
+        Charset charset;
+        if (start == 0xFEFF || start == 0xFFFE || (start > 0 && bytes[0] == 0)) {
+            charset = StandardCharsets.UTF_16;
+        } else if (start > 0 && bytes[1] == 0) {
+            charset = StandardCharsets.UTF_16LE;
+        } else {
+            return bytes;
+        }
+        return new String(bytes, charset).getBytes(StandardCharsets.UTF_8);
     }
 
     /** To be shown before line and column. */

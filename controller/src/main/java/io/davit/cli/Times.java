@@ -3,6 +3,7 @@ package io.davit.cli;
 import com.google.protobuf.Timestamp;
 import io.davit.cli.client.CliException;
 import io.davit.cli.client.ExitCode;
+import io.davit.controller.spec.DurationText;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -11,21 +12,14 @@ final class Times {
 
     private Times() {}
 
-    /** Reads {@code 90s}, {@code 30m}, {@code 24h} or {@code 7d}. */
+    /** Reads a duration as specs have it, such as {@code 90s}, {@code 1h30m} or {@code 7d}. */
     static Duration parse(String text) {
-        if (text.matches("\\d{1,6}[smhd]")) {
-            long number = Long.parseLong(text.substring(0, text.length() - 1));
-            return switch (text.charAt(text.length() - 1)) {
-                case 's' -> Duration.ofSeconds(number);
-                case 'm' -> Duration.ofMinutes(number);
-                case 'h' -> Duration.ofHours(number);
-                default -> Duration.ofDays(number);
-            };
-        }
-        throw new CliException(
-                ExitCode.USAGE,
-                "cannot read duration \"" + text + "\": want a number and s, m, h or d",
-                "for instance 30m, 24h or 7d");
+        return DurationText.parse(text)
+                .orElseThrow(() ->
+                        new CliException(
+                                ExitCode.USAGE,
+                                "invalid duration \"" + text + "\"",
+                                "write " + DurationText.EXPECTED));
     }
 
     /** "in 59m", "3m ago", or "-" for never. */

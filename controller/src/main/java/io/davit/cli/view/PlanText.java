@@ -284,11 +284,10 @@ public final class PlanText {
     public static String problems(List<Problem> problems) {
         var text = new StringBuilder();
         for (Problem problem : problems) {
-            text.append(problem.getFile())
-                    .append(':')
-                    .append(problem.getLine())
-                    .append(':')
-                    .append(problem.getColumn());
+            text.append(problem.getFile());
+            if (problem.getLine() > 0) {
+                text.append(':').append(problem.getLine()).append(':').append(problem.getColumn());
+            }
             text.append("  ").append(problem.getPath().isEmpty() ? "" : problem.getPath() + ": ");
             text.append(problem.getMessage()).append('\n');
             if (!problem.getRemedy().isEmpty()) {

@@ -8,6 +8,7 @@ import io.davit.controller.plan.Effect;
 import io.davit.controller.plan.Step;
 import io.davit.controller.spec.ClusterSpec;
 import io.davit.controller.spec.FieldChange;
+import io.davit.controller.spec.RepeatedProblems;
 import io.davit.controller.spec.VersionNotes;
 import io.davit.proto.operator.v1.BindingView;
 import io.davit.proto.operator.v1.Blocker;
@@ -195,7 +196,9 @@ public final class PlanMessages {
 
     public static List<Problem> problems(
             String file, List<io.davit.controller.spec.Problem> problems) {
-        return problems.stream().map(problem -> problem(file, problem)).toList();
+        return RepeatedProblems.folded(problems).stream()
+                .map(problem -> problem(file, problem))
+                .toList();
     }
 
     /**

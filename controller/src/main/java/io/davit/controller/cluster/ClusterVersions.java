@@ -5,13 +5,14 @@ import io.davit.controller.access.ClusterRights;
 import io.davit.controller.audit.Actor;
 import io.davit.controller.audit.Change;
 import io.davit.controller.audit.Changes;
-import io.davit.controller.execute.ClusterStore.AcceptedCluster;
 import io.davit.controller.plan.RunningVersions;
 import io.davit.controller.release.EtcdVersion;
+import io.davit.controller.release.K3sMinor;
 import io.davit.controller.release.K3sVersion;
 import io.davit.controller.release.KnownReleases;
 import io.davit.controller.release.UpgradePath;
 import io.davit.controller.release.Versions;
+import io.davit.controller.spec.ClusterSpec;
 import io.davit.controller.spec.DefaultVersions;
 import io.davit.controller.spec.Problem;
 import io.davit.controller.spec.ReadSpec;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The versions of clusters whose specs leave them out.
@@ -151,25 +153,40 @@ public final class ClusterVersions {
         private final Map<String, VersionDocuments.Chosen> made = new TreeMap<>();
 
         @Override
-        public Choice<K3sVersion> k3s(String cluster) {
-            return accepted(cluster, c -> c.spec().cluster().k3sVersion())
-                    .or(() -> earlier(cluster + "/k3s", "", K3sVersion::parse))
-                    .orElseGet(() -> newestStable(cluster));
+        public Choice<K3sVersion> k3s(String cluster, String channel) {
+            String basis = channel.equals(KnownReleases.STABLE) ? "" : channel;
+            // A cluster stays on its version; only another minor version in the spec moves it.
+            return accepted(
+                            cluster,
+                            ClusterSpec::k3sVersion,
+                            it -> K3sMinor.parse(channel).map(K3sMinor.of(it)::equals).orElse(true))
+                    .or(() -> earlier(cluster + "/k3s", basis, K3sVersion::parse))
+                    .orElseGet(() -> made(newest(channel), cluster + "/k3s", basis));
         }
 
         @Override
-        public Choice<EtcdVersion> etcd(String cluster, K3sVersion k3s) {
-            return accepted(cluster, c -> c.spec().cluster().etcdVersion())
-                    .or(() -> earlier(cluster + "/etcd", k3s.toString(), EtcdVersion::parse))
+        public Choice<EtcdVersion> etcd(String cluster, K3sVersion k3s, String minor) {
+            String basis = (k3s + " " + minor).strip();
+            return accepted(
+                            cluster,
+                            ClusterSpec::etcdVersion,
+                            it -> minor.isEmpty() || it.line().equals(minor))
+                    .or(() -> earlier(cluster + "/etcd", basis, EtcdVersion::parse))
                     .orElseGet(() ->
-                            made(etcdReleases.forK3s(k3s), cluster + "/etcd", k3s.toString()));
+                            made(
+                                    minor.isEmpty()
+                                            ? etcdReleases.forK3s(k3s)
+                                            : etcdReleases.ofMinor(minor),
+                                    cluster + "/etcd",
+                                    basis));
         }
 
         private <V> Optional<Choice<V>> accepted(
-                String cluster, Function<AcceptedCluster, V> version) {
+                String cluster, Function<ClusterSpec, V> version, Predicate<V> stillWanted) {
             return clusters.find(cluster)
-                    .map(c ->
-                            new Chosen<>(version.apply(c), "kept since the cluster was accepted"));
+                    .map(it -> version.apply(it.spec().cluster()))
+                    .filter(stillWanted)
+                    .map(it -> new Chosen<>(it, "kept since the cluster was accepted"));
         }
 
         private <V> Optional<Choice<V>> earlier(
@@ -180,9 +197,11 @@ public final class ClusterVersions {
                                     .map(version -> new Chosen<>(version, chosen.reason())));
         }
 
-        private Choice<K3sVersion> newestStable(String cluster) {
+        private Choice<K3sVersion> newest(String channel) {
             try {
-                return made(k3sReleases.stable(), cluster + "/k3s", "");
+                return channel.equals(KnownReleases.STABLE)
+                        ? k3sReleases.stable()
+                        : k3sReleases.ofChannel(channel);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return new NotChosen<>("the controller is stopping");

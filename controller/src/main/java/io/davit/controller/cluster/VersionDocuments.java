@@ -27,7 +27,8 @@ final class VersionDocuments {
     /**
      * A version that was chosen.
      *
-     * @param k3sVersion the K3s version that an etcd was chosen for; empty of a K3s
+     * @param k3sVersion what the choice was based on. For etcd: the K3s version, and the minor
+     *     version if the spec names one. For K3s: the channel; empty for stable
      * @param reason why this one
      */
     record Chosen(String version, String k3sVersion, String reason, Instant chosenAt) {}
@@ -75,12 +76,12 @@ final class VersionDocuments {
         }
 
         @Override
-        public Choice<K3sVersion> k3s(String cluster) {
+        public Choice<K3sVersion> k3s(String cluster, String channel) {
             return choice(k3s);
         }
 
         @Override
-        public Choice<EtcdVersion> etcd(String cluster, K3sVersion besides) {
+        public Choice<EtcdVersion> etcd(String cluster, K3sVersion besides, String minor) {
             return choice(etcd);
         }
 

@@ -153,7 +153,7 @@ public record ListenerLimits(
     public static ListenerLimits socket() {
         var limits = new Named();
         limits.messageBytes =
-                2 << 20; // a spec has up to 1 MiB, and an imported snapshot brings one
+                4 << 20; // a spec has up to 3 MiB, and an imported snapshot brings one
         limits.metadataBytes = 4 << 10;
         limits.callsPerConnection = 4;
         limits.handshake = TEN_SECONDS;

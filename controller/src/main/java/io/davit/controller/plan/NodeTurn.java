@@ -3,6 +3,7 @@ package io.davit.controller.plan;
 import io.davit.controller.plan.ControllerWork.AwaitTurn;
 import io.davit.controller.plan.Reason.Why;
 import io.davit.controller.spec.DrainSettings;
+import io.davit.controller.spec.DurationText;
 import io.davit.controller.spec.Role;
 import java.util.List;
 import java.util.Map;
@@ -69,9 +70,10 @@ public final class NodeTurn {
         if (context.approval().forceDrain()) {
             return ", by force";
         }
-        return "; Pods that have not left after %d minutes %s"
+        return "; Pods that have not left after %s %s"
                 .formatted(
-                        settings.map(DrainSettings::timeout).orElse(Deadlines.DRAIN).toMinutes(),
+                        DurationText.inWords(
+                                settings.map(DrainSettings::timeout).orElse(Deadlines.DRAIN)),
                         switch (settings.map(DrainSettings::onBlocked)
                                 .orElse(DrainSettings.OnBlocked.STOP)) {
                             case STOP -> "stop " + stopped;

@@ -2,6 +2,7 @@ package io.davit.controller.plan;
 
 import io.davit.controller.plan.AgentWork.AwaitHealthy;
 import io.davit.controller.plan.Reason.Why;
+import io.davit.controller.spec.DurationText;
 import io.davit.controller.spec.Role;
 import java.util.List;
 
@@ -25,7 +26,7 @@ public final class Soak {
                 Step.of(
                                 id,
                                 new AwaitHealthy(List.of(probe), time),
-                                new Reason(Why.ORDER, "well for " + time.toMinutes() + " minutes"),
+                                new Reason(Why.ORDER, "well for " + DurationText.inWords(time)),
                                 time.plus(Deadlines.HEALTHY))
                         .on(host, role)
                         .after(draft.lastOf(host.name())));

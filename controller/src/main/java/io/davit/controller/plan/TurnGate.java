@@ -3,6 +3,7 @@ package io.davit.controller.plan;
 import io.davit.controller.plan.AgentWork.RunAction;
 import io.davit.controller.plan.ControllerWork.AwaitProbe;
 import io.davit.controller.plan.Reason.Why;
+import io.davit.controller.spec.DurationText;
 import io.davit.controller.spec.Role;
 import io.davit.controller.spec.UpgradeCheck;
 import java.util.ArrayList;
@@ -139,8 +140,8 @@ public final class TurnGate {
         }
         if (!settings.soak().isZero()) {
             lines.add(
-                    "after each: %d minutes in which it has to be well"
-                            .formatted(settings.soak().toMinutes()));
+                    "after each: %s in which it has to be well"
+                            .formatted(DurationText.inWords(settings.soak())));
         }
         settings.window()
                 .filter(_ ->

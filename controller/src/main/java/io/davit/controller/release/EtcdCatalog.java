@@ -3,6 +3,7 @@ package io.davit.controller.release;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Which etcd goes with which minor version of K3s, and below which patch an etcd has known holes.
@@ -65,6 +66,13 @@ public final class EtcdCatalog {
         var entry = byMinor.floorEntry(K3sMinor.of(k3s));
         var found = entry == null ? byMinor.firstEntry() : entry;
         return new Fit(found.getValue(), found.getKey());
+    }
+
+    /** Returns the newest patch in the table of a minor version such as "3.6". */
+    public Optional<EtcdVersion> newestOf(String minor) {
+        return Stream.concat(byMinor.values().stream(), floors.values().stream())
+                .filter(version -> version.line().equals(minor))
+                .max(EtcdVersion::compareTo);
     }
 
     /** The oldest patch of this etcd's minor version without holes that are known here. */

@@ -22,9 +22,6 @@ final class ClusterRules {
 
     void check(List<HostSpec> hosts, Network network) {
         rangesDoNotOverlap(hosts, network);
-        if (!problems.isEmpty() && hosts.isEmpty()) {
-            return;
-        }
         etcdCount(hosts);
         controlPlane(hosts);
         noWorkerBesideAnotherUnit(hosts);

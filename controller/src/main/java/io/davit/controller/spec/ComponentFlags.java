@@ -1,7 +1,9 @@
 package io.davit.controller.spec;
 
 import io.davit.common.Names;
+import io.davit.controller.release.K3sMinor;
 import io.davit.controller.spec.FieldReader.Found;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -18,7 +20,7 @@ import java.util.regex.Pattern;
  */
 final class ComponentFlags {
 
-    private static final String CODE = "component-flag";
+    static final String CODE = "component-flag";
 
     /** k3s cuts "--" off, and takes "+" and "-" at the end for "after" and "before its own". */
     private static final Pattern FLAG =
@@ -52,16 +54,48 @@ final class ComponentFlags {
 
     private final ProblemList problems;
     private final FilesOnNodes files;
+    private final KnownFlags known;
 
-    ComponentFlags(ProblemList problems) {
+    ComponentFlags(K3sMinor version, ProblemList problems) {
+        this.known = new KnownFlags(version, problems);
         this.problems = problems;
         this.files = new FilesOnNodes(problems);
     }
 
-    /**
-     * @param key of k3s: "kubelet-arg"
-     */
-    void check(String key, Found<String> flag) {
+    /** Checks the list under a K3s key such as "kubelet-arg". */
+    void check(String key, List<Found<String>> flags) {
+        int next = 0;
+        while (next < flags.size()) {
+            int first = next++;
+            while (next < flags.size() && continues(key, flags.get(next - 1), flags.get(next))) {
+                next++;
+            }
+            if (next == first + 1) {
+                check(key, flags.get(first));
+            } else {
+                splitAtComma(flags.subList(first, next));
+            }
+        }
+    }
+
+    /** In {@code [a=x,y]}, YAML makes "y" an item of its own although it belongs to a's value. */
+    private static boolean continues(String key, Found<String> before, Found<String> item) {
+        var flag = FLAG.matcher(item.value());
+        return item.place().line() == before.place().line()
+                && item.place().column() == before.place().column() + before.value().length() + 1
+                && !(flag.matches() && KnownFlags.isListed(key, flag.group(1)));
+    }
+
+    private void splitAtComma(List<Found<String>> parts) {
+        String whole = String.join(",", parts.stream().map(Found::value).toList());
+        add(
+                parts.getFirst(),
+                "YAML splits this flag at its comma, so \"%s\" would be a flag of its own"
+                        .formatted(Names.printable(parts.get(1).value())),
+                "put the whole flag in quotes: \"" + Names.printable(whole) + "\"");
+    }
+
+    private void check(String key, Found<String> flag) {
         var match = FLAG.matcher(flag.value());
         String shown = Names.printable(flag.value());
         if (!match.matches()) {
@@ -72,8 +106,13 @@ final class ComponentFlags {
         if (!name.equals(name.toLowerCase(Locale.ROOT))) {
             add(
                     flag,
-                    "no component has a flag \"" + name + "\": that is how files have it",
+                    "\"" + name + "\" is a name from a configuration file, not a flag",
                     "write it as on the command line, like " + kebab(name));
+        } else {
+            known.checkFlag(key, name, flag);
+        }
+        if (name.equals("feature-gates") && match.group(2) != null) {
+            known.checkGates(match.group(2), flag);
         }
         String instead = OWNED.getOrDefault(key, Map.of()).get(name);
         if (instead != null) {

@@ -48,11 +48,19 @@ public interface DefaultVersions {
     /** Nobody knows; where it is fetched, it will show. */
     record CannotTell(String why) implements Publication {}
 
-    /** The K3s version of a cluster whose spec names none. */
-    Choice<K3sVersion> k3s(String cluster);
+    /**
+     * Chooses the K3s version of a cluster whose spec does not name an exact one.
+     *
+     * @param channel as K3s' channel server names it: "stable", "latest", "testing" or "v1.34"
+     */
+    Choice<K3sVersion> k3s(String cluster, String channel);
 
-    /** The etcd version of a cluster whose spec names none. */
-    Choice<EtcdVersion> etcd(String cluster, K3sVersion k3s);
+    /**
+     * Chooses the etcd version of a cluster whose spec does not name an exact one.
+     *
+     * @param minor such as "3.6"; empty for the one that goes with this K3s
+     */
+    Choice<EtcdVersion> etcd(String cluster, K3sVersion k3s, String minor);
 
     /** Whether a version that a spec names is published. */
     Publication publication(String cluster, K3sVersion version);

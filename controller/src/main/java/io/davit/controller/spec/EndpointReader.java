@@ -6,6 +6,7 @@ import io.davit.controller.spec.ClusterSpec.Endpoint;
 import io.davit.controller.spec.FieldReader.Found;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Reads {@code endpoint}: names and the virtual IP that stand for the control plane. */
@@ -17,7 +18,11 @@ final class EndpointReader {
         this.problems = problems;
     }
 
-    Endpoint read(Optional<FieldReader> section) {
+    Endpoint read(FieldReader spec) {
+        if (spec.node("endpoint").filter(EndpointReader::isName).isPresent()) {
+            return new Endpoint(names(spec.text("endpoint").stream().toList()), Optional.empty());
+        }
+        var section = spec.section("endpoint");
         if (section.isEmpty()) {
             return new Endpoint(List.of(), Optional.empty());
         }
@@ -28,16 +33,26 @@ final class EndpointReader {
         return new Endpoint(names, virtualIp.map(Found::value));
     }
 
+    /** "false" and "6443" are valid DNS names, but here they are never meant as one. */
+    private static boolean isName(YamlTree node) {
+        return node instanceof YamlTree.Scalar scalar
+                && Scalars.truth(scalar.text()).isEmpty()
+                && Scalars.wholeNumber(scalar.text()).isEmpty();
+    }
+
     private List<String> names(List<Found<String>> found) {
         var names = new ArrayList<String>();
-        for (Found<String> name : found) {
+        for (Found<String> written : found) {
+            String canonical = written.value().toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+            var name = new Found<>(canonical, written.place(), written.path());
             if (!Names.isDnsName(name.value()) || Cidr.isIpv4(name.value())) {
                 problems.add(
                         name.place(),
                         name.path(),
                         "endpoint-name",
                         "\"" + Names.printable(name.value()) + "\" is not a DNS name",
-                        "write names like api.example.test here, and addresses as virtualIp");
+                        "write a name such as api.example.test, without scheme or port; for an"
+                                + " address, write endpoint: {virtualIp: ADDRESS}");
             } else if (names.contains(name.value())) {
                 problems.add(
                         name.place(),
@@ -55,7 +70,11 @@ final class EndpointReader {
     private boolean usable(Found<String> address) {
         if (address.value().contains(":")) {
             SpecReader.notYet(
-                    address.place(), address.path(), "virtual IPs of IPv6 networks", problems);
+                    address.place(),
+                    address.path(),
+                    "virtual IPs of IPv6 networks",
+                    "write an IPv4 address",
+                    problems);
             return false;
         }
         if (Cidr.isHostAddress(address.value())) {

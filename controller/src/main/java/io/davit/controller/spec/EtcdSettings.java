@@ -41,9 +41,11 @@ final class EtcdSettings {
         if (section.isEmpty()) {
             return Collections.emptySortedMap();
         }
-        var heartbeat = number(section.get(), HEARTBEAT, 1, MOST_ELECTION / 5, "milliseconds");
-        var election = number(section.get(), ELECTION, 5, MOST_ELECTION, "milliseconds");
-        var quota = number(section.get(), QUOTA, DEFAULT_QUOTA, MOST_QUOTA, "bytes, 2 to 8 GiB");
+        var heartbeat =
+                within(section.get().number(HEARTBEAT), 1, MOST_ELECTION / 5, "milliseconds");
+        var election = within(section.get().number(ELECTION), 5, MOST_ELECTION, "milliseconds");
+        var quota =
+                within(section.get().bytes(QUOTA), DEFAULT_QUOTA, MOST_QUOTA, "bytes; 2Gi to 8Gi");
         long beat = heartbeat.map(Found::value).orElse(DEFAULT_HEARTBEAT);
         long patience = election.map(Found::value).orElse(DEFAULT_ELECTION);
         if (patience < 5 * beat) {
@@ -62,19 +64,18 @@ final class EtcdSettings {
         return settings;
     }
 
-    private Optional<Found<Long>> number(
-            FieldReader fields, String key, long least, long most, String unit) {
-        return fields.number(key)
-                .filter(found -> {
-                    boolean good = found.value() >= least && found.value() <= most;
-                    if (!good) {
-                        add(
-                                found,
-                                "etcd's " + key + " cannot be " + found.value(),
-                                "write a number from %d to %d (%s)".formatted(least, most, unit));
-                    }
-                    return good;
-                });
+    private Optional<Found<Long>> within(
+            Optional<Found<Long>> field, long least, long most, String unit) {
+        return field.filter(found -> {
+            boolean good = found.value() >= least && found.value() <= most;
+            if (!good) {
+                add(
+                        found,
+                        found.value() + " is out of range",
+                        "write a number from %d to %d (%s)".formatted(least, most, unit));
+            }
+            return good;
+        });
     }
 
     private void add(Found<Long> found, String message, String remedy) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -23,11 +24,19 @@ import java.util.regex.Pattern;
  */
 final class FieldReader {
 
-    private static final Pattern NOT_TEXT =
-            Pattern.compile(
-                    "|~|null|Null|NULL|true|True|TRUE|false|False|FALSE|[-+]?[0-9]+|0x[0-9a-fA-F]+"
-                            + "|[-+]?([0-9]+\\.[0-9]*|\\.[0-9]+)([eE][-+]?[0-9]+)?");
-    private static final Pattern WHOLE = Pattern.compile("-?[0-9]{1,18}");
+    private static final Pattern VARIABLE =
+            Pattern.compile("\\$\\{[A-Z][A-Z0-9_]*(:?-.*)?}|\\{\\{.*}}");
+    private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
+
+    /** Keys of other installers, and the keys that Davit has for the same thing. */
+    private static final Map<String, String> SYNONYMS =
+            Map.of(
+                    "ip", "address",
+                    "host", "address",
+                    "ansible_host", "address",
+                    "hostname", "name",
+                    "nodes", "hosts",
+                    "vip", "virtualIp");
 
     private final Fields fields;
     private final String path;
@@ -75,7 +84,7 @@ final class FieldReader {
     }
 
     private static boolean isNothing(YamlTree node) {
-        return node instanceof Scalar s && s.plain() && Set.of("", "~", "null").contains(s.text());
+        return node instanceof Scalar s && s.plain() && NULLS.contains(s.text());
     }
 
     /** Whether the key stands there with a value, of whatever type. */
@@ -85,51 +94,52 @@ final class FieldReader {
 
     /** The field must be there. */
     <T> Optional<T> required(String key, Optional<T> found) {
-        boolean reported = problemAt(path(key));
-        if (found.isEmpty() && !reported) {
+        if (found.isEmpty() && !problems.hasAt(path(key))) {
             problems.add(
                     place(),
                     path(key),
                     "missing",
-                    path(key) + " is missing",
+                    "this field is required",
                     "add \"" + key + ":\"");
         }
         return found;
     }
 
-    private boolean problemAt(String where) {
-        return problems.sorted().stream()
-                .anyMatch(p -> p.path().equals(where) || p.path().startsWith(where + "."));
+    /** Returns whether the key is followed by nothing at all, not even "null". */
+    boolean isBlank(String key) {
+        return fields.entries().stream()
+                .anyMatch(it ->
+                        it.key().equals(key)
+                                && it.value() instanceof Scalar s
+                                && s.plain()
+                                && s.text().isEmpty());
     }
 
     Optional<Found<String>> text(String key) {
-        return node(key).flatMap(node -> asText(node, path(key)));
+        var text = node(key).flatMap(node -> asText(node, path(key)));
+        text.ifPresent(it -> places.putText(it.path(), it.value()));
+        return text;
     }
 
     Optional<Found<Long>> number(String key) {
-        return node(key)
-                .flatMap(node -> {
-                    if (node instanceof Scalar s
-                            && s.plain()
-                            && WHOLE.matcher(s.text()).matches()) {
-                        return Optional.of(
-                                new Found<>(Long.parseLong(s.text()), s.place(), path(key)));
-                    }
-                    return wrongType(node, path(key), "a whole number");
-                });
+        return scalar(key, Scalars::wholeNumber, "a whole number");
+    }
+
+    Optional<Found<Long>> bytes(String key) {
+        return scalar(key, Scalars::bytes, "a size such as 8Gi");
     }
 
     Optional<Found<Boolean>> flag(String key) {
+        return scalar(key, Scalars::truth, "true or false");
+    }
+
+    private <T> Optional<Found<T>> scalar(
+            String key, Function<String, Optional<T>> parser, String wanted) {
         return node(key)
-                .flatMap(node -> {
-                    if (node instanceof Scalar s
-                            && s.plain()
-                            && (s.text().equals("true") || s.text().equals("false"))) {
-                        return Optional.of(
-                                new Found<>(Boolean.valueOf(s.text()), s.place(), path(key)));
-                    }
-                    return wrongType(node, path(key), "true or false");
-                });
+                .flatMap(node ->
+                        (node instanceof Scalar s ? parser.apply(s.text()) : Optional.<T>empty())
+                                .map(value -> new Found<>(value, node.place(), path(key)))
+                                .or(() -> wrongType(node, path(key), wanted)));
     }
 
     /** The keys of a free map, in the order of the file. */
@@ -139,9 +149,11 @@ final class FieldReader {
 
     /** A list of strings; empty when it is not there. */
     List<Found<String>> texts(String key) {
-        return items(key).stream()
-                .flatMap(item -> asText(item.value(), item.path()).stream())
-                .toList();
+        return items(key).stream().flatMap(item -> text(item).stream()).toList();
+    }
+
+    Optional<Found<String>> text(Found<YamlTree> item) {
+        return asText(item.value(), item.path());
     }
 
     List<Found<YamlTree>> items(String key) {
@@ -149,15 +161,23 @@ final class FieldReader {
         if (node.isEmpty()) {
             return List.of();
         }
-        if (!(node.get() instanceof Items items)) {
-            wrongType(node.get(), path(key), "a list");
+        if (node.get() instanceof Fields map) {
+            problems.add(
+                    map.place(),
+                    path(key),
+                    "wrong-type",
+                    "expected a list, found a map",
+                    "start each item with \"- \"");
             return List.of();
         }
+        // A single value stands for a list with that value.
+        List<YamlTree> items =
+                node.get() instanceof Items many ? many.nodes() : List.of(node.get());
         var found = new ArrayList<Found<YamlTree>>();
-        for (int i = 0; i < items.nodes().size(); i++) {
+        for (int i = 0; i < items.size(); i++) {
             String where = path(key) + "[" + i + "]";
-            places.put(where, items.nodes().get(i).place());
-            found.add(new Found<>(items.nodes().get(i), items.nodes().get(i).place(), where));
+            places.put(where, items.get(i).place());
+            found.add(new Found<>(items.get(i), items.get(i).place(), where));
         }
         return found;
     }
@@ -230,14 +250,13 @@ final class FieldReader {
         String where = path(Names.printable(entry.key()));
         places.put(where, entry.keyPlace());
         return switch (entry.value()) {
-            case Scalar s when !s.plain() -> found(s.text(), s, entry, where);
-            case Scalar s when s.text().equals("true") || s.text().equals("false") ->
-                    found(Boolean.valueOf(s.text()), s, entry, where);
-            case Scalar s when WHOLE.matcher(s.text()).matches() ->
-                    found(Long.valueOf(s.text()), s, entry, where);
-            case Scalar s when NOT_TEXT.matcher(s.text()).matches() ->
-                    wrongType(s, where, "a string in quotes, a whole number, true or false");
-            case Scalar s -> found(s.text(), s, entry, where);
+            case Scalar s ->
+                    asText(s, where)
+                            .map(text ->
+                                    new Found<>(
+                                            new Value(typed(s), List.of(text)),
+                                            entry.keyPlace(),
+                                            where));
             case Items items -> {
                 var texts = new ArrayList<Found<String>>();
                 for (int i = 0; i < items.nodes().size(); i++) {
@@ -250,46 +269,74 @@ final class FieldReader {
         };
     }
 
-    private static Optional<Found<Value>> found(Object plain, Scalar s, Entry entry, String where) {
-        var text = new Found<>(s.text(), s.place(), where);
-        return Optional.of(new Found<>(new Value(plain, List.of(text)), entry.keyPlace(), where));
+    private static Object typed(Scalar scalar) {
+        String text = scalar.text();
+        if (!scalar.plain()) {
+            return text;
+        }
+        if (text.equals("true") || text.equals("false")) {
+            return Boolean.valueOf(text);
+        }
+        return Scalars.wholeNumber(text).<Object>map(number -> number).orElse(text);
     }
 
+    /** Returns any scalar as it is written, so 1.30 stays "1.30". */
     private Optional<Found<String>> asText(YamlTree node, String where) {
-        if (node instanceof Scalar s && !(s.plain() && NOT_TEXT.matcher(s.text()).matches())) {
-            return Optional.of(new Found<>(s.text(), s.place(), where));
-        }
-        return wrongType(node, where, "a string");
+        return node instanceof Scalar s && !isNothing(s) && !VARIABLE.matcher(s.text()).matches()
+                ? Optional.of(new Found<>(s.text(), s.place(), where))
+                : wrongType(node, where, "a single value");
     }
 
     private <T> Optional<T> wrongType(YamlTree node, String where, String wanted) {
-        String is =
+        String found =
                 switch (node) {
+                    case Scalar s when isNothing(s) -> "no value";
                     case Scalar s -> "\"" + Names.printable(s.text()) + "\"";
                     case Items _ -> "a list";
                     case Fields _ -> "a map";
                 };
-        problems.add(
-                node.place(),
-                where,
-                "wrong-type",
-                where + ": " + is + " is not " + wanted,
-                wanted.equals("a string") ? "put it in quotes" : "write " + wanted);
+        if (node instanceof Scalar s && VARIABLE.matcher(s.text()).matches()) {
+            problems.add(
+                    node.place(),
+                    where,
+                    "wrong-type",
+                    "unexpanded variable " + found,
+                    YamlText.SUBSTITUTE);
+        } else {
+            problems.add(
+                    node.place(),
+                    where,
+                    "wrong-type",
+                    "expected " + wanted + ", found " + found,
+                    "write " + wanted + (isNothing(node) ? ", or \"\" for an empty one" : ""));
+        }
         return Optional.empty();
     }
 
-    /** Reports every field that nobody asked for. */
+    /** Reports every key that the caller has not asked for. */
     void end() {
         for (Entry entry : fields.entries()) {
             if (!known.contains(entry.key())) {
-                String shown = Names.printable(entry.key());
-                problems.add(
-                        entry.keyPlace(),
-                        path(shown),
-                        "unknown-key",
-                        "unknown key \"" + shown + "\"" + Nearest.hint(entry.key(), known),
-                        "known here: " + String.join(", ", known));
+                unknownKey(entry);
             }
         }
+    }
+
+    private void unknownKey(Entry entry) {
+        String shown = Names.printable(entry.key());
+        Optional<String> meant =
+                Optional.ofNullable(SYNONYMS.get(entry.key()))
+                        .filter(known::contains)
+                        .or(() -> Nearest.of(entry.key(), known));
+        meant.filter(key -> !has(key)).ifPresent(key -> problems.misspelled(path(key)));
+        problems.add(
+                entry.keyPlace(),
+                path(shown),
+                "unknown-key",
+                "unknown key \"%s\"%s"
+                        .formatted(
+                                shown,
+                                meant.map(it -> "; did you mean \"" + it + "\"?").orElse("")),
+                "known here: " + String.join(", ", known));
     }
 }

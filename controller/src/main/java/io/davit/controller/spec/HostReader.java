@@ -21,6 +21,7 @@ final class HostReader {
     private final ProblemList problems;
     private final Map<String, Place> names = new HashMap<>();
     private final Map<String, Place> addresses = new HashMap<>();
+    private boolean readAllRoles = true;
 
     HostReader(ProblemList problems) {
         this.problems = problems;
@@ -43,7 +44,7 @@ final class HostReader {
         var address = fields.required("address", fields.text("address")).filter(this::validAddress);
         var roles = roles(fields);
         var labels = new LabelsAndTaintsReader(problems).labels(fields.textMap("labels"));
-        var taints = new LabelsAndTaintsReader(problems).taints(fields.texts("taints"));
+        var taints = new LabelsAndTaintsReader(problems).taints(fields);
         fields.end();
         if (!roles.isEmpty()
                 && !roles.contains(Role.CONTROL_PLANE)
@@ -69,8 +70,7 @@ final class HostReader {
                     fields.node(key).map(YamlTree::place).orElse(fields.place()),
                     fields.path(key),
                     "no-node",
-                    "%s are given, which only nodes have, and this host's roles make it none"
-                            .formatted(fields.path(key)),
+                    "only control-plane hosts and workers are nodes and can have " + key,
                     "leave them out, or give it the role worker");
         }
     }
@@ -82,7 +82,11 @@ final class HostReader {
                     name.path(),
                     "name-grammar",
                     "host name \"" + Names.printable(name.value()) + "\" is not an RFC 1123 label",
-                    "use at most 63 of a-z, 0-9 and -, starting and ending with a letter or digit");
+                    name.value().contains(".")
+                            ? "write only the part before the first dot; the name need not be the"
+                                    + " machine's hostname"
+                            : "use at most 63 of a-z, 0-9 and -, starting and ending with a letter"
+                                    + " or digit");
             return false;
         }
         return unique(names, name, "duplicate-name", "host name");
@@ -91,7 +95,11 @@ final class HostReader {
     private boolean validAddress(Found<String> address) {
         if (address.value().contains(":")) {
             SpecReader.notYet(
-                    address.place(), address.path(), "hosts with IPv6 addresses", problems);
+                    address.place(),
+                    address.path(),
+                    "hosts with IPv6 addresses",
+                    "write the host's IPv4 address",
+                    problems);
             return false;
         }
         if (!Cidr.isHostAddress(address.value())) {
@@ -100,7 +108,8 @@ final class HostReader {
                     address.path(),
                     "address",
                     "\"" + Names.printable(address.value()) + "\" is not an IPv4 address of a host",
-                    "write the address from which its agent connects, like 198.18.0.11");
+                    "write the address that its agent connects from, which davit hosts shows; DNS"
+                            + " names are not resolved");
             return false;
         }
         return unique(addresses, address, "duplicate-address", "address");
@@ -122,9 +131,8 @@ final class HostReader {
 
     private Set<Role> roles(FieldReader fields) {
         var roles = new LinkedHashSet<Role>();
-        var texts = fields.texts("roles");
-        for (Found<String> text : texts) {
-            var role = Role.of(text.value());
+        for (Found<String> text : roleNames(fields)) {
+            var role = Role.ofSpec(text.value());
             if (role.isEmpty()) {
                 var known = Arrays.stream(Role.values()).map(Role::text).toList();
                 problems.add(
@@ -155,9 +163,24 @@ final class HostReader {
                     fields.place(),
                     fields.path("roles"),
                     "no-roles",
-                    fields.path() + " has no role",
+                    "the host has no role",
                     "give it one, or leave the host out");
         }
+        readAllRoles &= !problems.hasAt(fields.path("roles"));
         return roles;
+    }
+
+    /** Splits "etcd, server" and k0sctl's "controller+worker" into their names. */
+    private static List<Found<String>> roleNames(FieldReader fields) {
+        return fields.texts("roles").stream()
+                .flatMap(text ->
+                        Arrays.stream(text.value().split("[,+]", -1))
+                                .map(name -> new Found<>(name.strip(), text.place(), text.path())))
+                .toList();
+    }
+
+    /** Returns whether the roles of every host were valid. */
+    boolean readAllRoles() {
+        return readAllRoles;
     }
 }

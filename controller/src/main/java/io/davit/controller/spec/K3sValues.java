@@ -3,6 +3,7 @@ package io.davit.controller.spec;
 import io.davit.common.Cidr;
 import io.davit.common.Names;
 import io.davit.common.Nearest;
+import io.davit.controller.release.K3sMinor;
 import io.davit.controller.spec.FieldReader.Found;
 import java.util.Arrays;
 import java.util.List;
@@ -43,10 +44,6 @@ final class K3sValues {
                     "selinux",
                     "supervisor-metrics",
                     "tls-san-security");
-
-    /** Go's strconv.ParseBool. */
-    private static final Set<String> TRUTHS =
-            Set.of("1", "t", "T", "TRUE", "true", "True", "0", "f", "F", "FALSE", "false", "False");
 
     private static final Set<String> FILES =
             Set.of(
@@ -94,9 +91,9 @@ final class K3sValues {
     private final ComponentFlags flags;
     private final FilesOnNodes files;
 
-    K3sValues(ProblemList problems) {
+    K3sValues(K3sMinor version, ProblemList problems) {
         this.problems = problems;
-        this.flags = new ComponentFlags(problems);
+        this.flags = new ComponentFlags(version, problems);
         this.files = new FilesOnNodes(problems);
     }
 
@@ -113,16 +110,27 @@ final class K3sValues {
             add(whole, "k3s key \"" + key + "\" has one value, not a list", "write one value");
             return;
         }
-        values.forEach(value -> check(key, value));
+        if (key.endsWith("-arg")) {
+            flags.check(key, values);
+        } else {
+            values.forEach(value -> check(key, value));
+        }
+    }
+
+    /** Reads a boolean as Go's strconv.ParseBool does. */
+    static Optional<Boolean> goTruth(String text) {
+        return switch (text) {
+            case "1", "t", "T", "TRUE", "true", "True" -> Optional.of(true);
+            case "0", "f", "F", "FALSE", "false", "False" -> Optional.of(false);
+            default -> Optional.empty();
+        };
     }
 
     private void check(String key, Found<String> value) {
         String text = value.value();
         String shown = "\"" + Names.printable(text) + "\"";
         var form = FORMS.get(key);
-        if (key.endsWith("-arg")) {
-            flags.check(key, value);
-        } else if (isFlag(key) && !TRUTHS.contains(text)) {
+        if (isFlag(key) && goTruth(text).isEmpty()) {
             add(value, shown + " is neither true nor false", "write true or false");
         } else if (form != null && !form.pattern().matcher(text).matches()) {
             add(value, shown + " is not " + form.what(), "write it like " + form.example());
@@ -131,7 +139,7 @@ final class K3sValues {
                     value,
                     "k3s does not know " + shown + Nearest.hint(text, CHOICES.get(key)),
                     "one of " + String.join(", ", CHOICES.get(key)));
-        } else if (key.equals("secrets-encryption") && !Boolean.parseBoolean(text)) {
+        } else if (key.equals("secrets-encryption") && !goTruth(text).orElse(false)) {
             add(value, "secrets are always encrypted", "leave it out, or write true");
         } else if (key.equals("cluster-domain") && !Names.isDnsName(text)) {
             add(value, shown + " is not a DNS name", "write it like cluster.local");
@@ -146,7 +154,7 @@ final class K3sValues {
         }
     }
 
-    private static boolean isFlag(String key) {
+    static boolean isFlag(String key) {
         return FLAGS.contains(key) || key.startsWith("disable-");
     }
 

@@ -6,6 +6,7 @@ import io.davit.controller.spec.FieldReader.Found;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -60,7 +61,29 @@ final class LabelsAndTaintsReader {
                 && NAME.matcher(key.substring(slash + 1)).matches();
     }
 
-    List<String> taints(List<Found<String>> found) {
+    /** Reads the field {@code taints} of a host or pool. */
+    List<String> taints(FieldReader owner) {
+        return taints(
+                owner.items("taints").stream()
+                        .flatMap(item ->
+                                (item.value() instanceof YamlTree.Fields
+                                                ? owner.section(item).flatMap(this::fromMap)
+                                                : owner.text(item))
+                                        .stream())
+                        .toList());
+    }
+
+    /** Converts a taint as a Node object has it to the form that kubectl takes. */
+    private Optional<Found<String>> fromMap(FieldReader taint) {
+        var key = taint.required("key", taint.text("key"));
+        String value = taint.text("value").map(Found::value).orElse("");
+        var effect = taint.required("effect", taint.text("effect"));
+        taint.end();
+        return key.flatMap(k -> effect.map(e -> k.value() + "=" + value + ":" + e.value()))
+                .map(text -> new Found<>(text, taint.place(), taint.path()));
+    }
+
+    private List<String> taints(List<Found<String>> found) {
         var taints = new LinkedHashMap<String, String>();
         for (Found<String> text : found) {
             var match = TAINT.matcher(text.value());

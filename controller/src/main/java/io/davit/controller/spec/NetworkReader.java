@@ -78,11 +78,21 @@ final class NetworkReader {
         var cidrs = new ArrayList<String>();
         for (Found<String> text : found) {
             if (text.value().contains(":")) {
-                SpecReader.notYet(text.place(), text.path(), "IPv6 networks", problems);
+                SpecReader.notYet(
+                        text.place(),
+                        text.path(),
+                        "IPv6 networks",
+                        "write an IPv4 range",
+                        problems);
                 continue;
             }
             if (!cidrs.isEmpty()) {
-                SpecReader.notYet(text.place(), text.path(), "more than one range", problems);
+                SpecReader.notYet(
+                        text.place(),
+                        text.path(),
+                        "more than one range",
+                        "keep one of them",
+                        problems);
                 continue;
             }
             var range = Cidr.parse(text.value()).filter(c -> !c.hasHostBits());

@@ -10,12 +10,12 @@ final class NoDefaultVersions implements DefaultVersions {
     private static final String NOBODY = "nobody is asked for one";
 
     @Override
-    public Choice<K3sVersion> k3s(String cluster) {
+    public Choice<K3sVersion> k3s(String cluster, String channel) {
         return new NotChosen<>(NOBODY);
     }
 
     @Override
-    public Choice<EtcdVersion> etcd(String cluster, K3sVersion k3s) {
+    public Choice<EtcdVersion> etcd(String cluster, K3sVersion k3s, String minor) {
         return new NotChosen<>(NOBODY);
     }
 

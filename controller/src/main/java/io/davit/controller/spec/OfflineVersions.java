@@ -20,16 +20,18 @@ public final class OfflineVersions implements DefaultVersions {
     private final List<String> notChecked = new ArrayList<>();
 
     @Override
-    public Choice<K3sVersion> k3s(String cluster) {
+    public Choice<K3sVersion> k3s(String cluster, String channel) {
+        K3sVersion assumed = K3sVersion.parse(channel + ".0+k3s1").orElse(K3S);
         notChecked.add(
-                "k3s.version is left out, and the controller chooses; keys of k3s were held to "
-                        + K3S);
-        return new Chosen<>(K3S, "");
+                "the exact K3s version, which the controller chooses; K3s keys were checked against"
+                        + " "
+                        + assumed);
+        return new Chosen<>(assumed, "");
     }
 
     @Override
-    public Choice<EtcdVersion> etcd(String cluster, K3sVersion k3s) {
-        notChecked.add("etcd.version is left out, and the controller chooses");
+    public Choice<EtcdVersion> etcd(String cluster, K3sVersion k3s, String minor) {
+        notChecked.add("the exact etcd version, which the controller chooses");
         return new Chosen<>(ETCD, "");
     }
 

@@ -4,9 +4,11 @@ import io.davit.common.K3sKeys;
 import io.davit.common.K3sKeys.Kind;
 import io.davit.common.Names;
 import io.davit.common.Nearest;
+import io.davit.controller.release.K3sMinor;
 import io.davit.controller.release.K3sVersion;
 import io.davit.controller.spec.FieldReader.Found;
 import io.davit.controller.spec.FieldReader.Value;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -27,10 +29,13 @@ final class Passthrough {
     Map<String, Object> read(
             FieldReader k3s, String part, Optional<K3sVersion> version, ProblemList problems) {
         var values = new TreeMap<String, Object>();
-        var rules = new K3sValues(problems);
+        var rules =
+                new K3sValues(
+                        version.map(K3sMinor::of).orElse(KubernetesOptions.VERSION), problems);
         var kind = part.equals("server") ? Kind.SERVER : Kind.AGENT;
         k3s.valueMap(part)
-                .forEach((key, found) -> {
+                .forEach((key, written) -> {
+                    var found = K3sValues.isFlag(key) ? asBoolean(written) : written;
                     var instead = OwnedKeys.instead(key);
                     if (instead.isPresent()) {
                         problems.add(
@@ -53,6 +58,22 @@ final class Passthrough {
                     }
                 });
         return values;
+    }
+
+    /** Converts yes, no, on and off. What K3s itself accepts stays as it is written. */
+    private static Found<Value> asBoolean(Found<Value> found) {
+        if (!(found.value().plain() instanceof String text)
+                || K3sValues.goTruth(text).isPresent()) {
+            return found;
+        }
+        Found<String> at = found.value().texts().getFirst();
+        return Scalars.truth(text)
+                .map(truth ->
+                        new Value(
+                                truth,
+                                List.of(new Found<>(truth.toString(), at.place(), at.path()))))
+                .map(value -> new Found<>(value, found.place(), found.path()))
+                .orElse(found);
     }
 
     private void unknown(

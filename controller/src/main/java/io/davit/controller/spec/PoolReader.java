@@ -36,7 +36,7 @@ final class PoolReader {
         fields.required("role", fields.text("role")).ifPresent(this::role);
         var max = fields.required("max", fields.number("max")).filter(this::validMax);
         var labels = new LabelsAndTaintsReader(problems).labels(fields.textMap("labels"));
-        var taints = new LabelsAndTaintsReader(problems).taints(fields.texts("taints"));
+        var taints = new LabelsAndTaintsReader(problems).taints(fields);
         fields.end();
         if (name.isEmpty() || max.isEmpty()) {
             return Optional.empty();
@@ -67,7 +67,7 @@ final class PoolReader {
     }
 
     private void role(Found<String> role) {
-        if (!role.value().equals(Role.WORKER.text())) {
+        if (!Role.ofSpec(role.value()).equals(Optional.of(Role.WORKER))) {
             add(
                     role,
                     "pool-role",

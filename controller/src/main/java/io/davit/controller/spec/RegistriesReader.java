@@ -168,7 +168,7 @@ final class RegistriesReader {
                                 node.place(),
                                 fields.path("auth"),
                                 "not-yet",
-                                fields.path("auth") + ": a spec is no place for passwords",
+                                "a spec must not contain passwords",
                                 "leave it out, and give Pods an imagePullSecret"));
         var tls = fields.section("tls").map(this::tls);
         fields.end();

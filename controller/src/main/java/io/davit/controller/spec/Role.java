@@ -30,6 +30,17 @@ public enum Role {
         return Arrays.stream(values()).filter(role -> role.text.equals(text)).findFirst();
     }
 
+    /** Also accepts the names that K3s, k3s-ansible, k3sup and k0sctl use. */
+    static Optional<Role> ofSpec(String text) {
+        return switch (text) {
+            case "server", "master", "controller", "controlplane", "control_plane" ->
+                    Optional.of(CONTROL_PLANE);
+            case "agent", "node" -> Optional.of(WORKER);
+            case "lb", "loadbalancer", "load_balancer" -> Optional.of(LOAD_BALANCER);
+            default -> of(text);
+        };
+    }
+
     @Override
     public String toString() {
         return text;

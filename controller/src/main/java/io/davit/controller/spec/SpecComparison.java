@@ -150,7 +150,7 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
         spec.etcdSettings().forEach((key, value) -> flat.put("etcd." + key, value.toString()));
         spec.snapshots()
                 .every()
-                .ifPresent(it -> flat.put("etcd.snapshots.every", it.toMinutes() + "m"));
+                .ifPresent(it -> flat.put("etcd.snapshots.every", DurationText.of(it)));
         spec.snapshots().keep().ifPresent(it -> flat.put("etcd.snapshots.keep", "" + it));
         flat.putAll(spec.upgrade().fields());
         spec.server().forEach((key, value) -> flat.put("k3s.server." + key, value.toString()));
@@ -181,7 +181,7 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
             flat.put(path + ".max", "" + pool.max());
             labelsAndTaints(flat, path, pool.labels(), pool.taints());
         }
-        spec.spareAfter().ifPresent(it -> flat.put("spares.after", it.toMinutes() + "m"));
+        spec.spareAfter().ifPresent(it -> flat.put("spares.after", DurationText.of(it)));
         for (HostSpec host : spec.hosts()) {
             if (host.pool().isPresent()) {
                 continue; // it stands in no file

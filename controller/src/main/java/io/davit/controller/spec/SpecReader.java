@@ -21,6 +21,9 @@ import java.util.Optional;
  */
 public final class SpecReader {
 
+    /** The largest spec. It allows 300 bytes for each of 10,000 hosts. */
+    public static final int MAX_BYTES = 3 << 20;
+
     static final String API_VERSION = "davit/v1";
 
     private final Passthrough passthrough;
@@ -63,7 +66,7 @@ public final class SpecReader {
                                     tree.place(),
                                     "",
                                     "wrong-type",
-                                    "the file holds no map of keys to values",
+                                    "the file is not a map of keys to values",
                                     "start with \"apiVersion: " + API_VERSION + "\"");
                             return Optional.empty();
                         });
@@ -87,6 +90,8 @@ public final class SpecReader {
         var name =
                 root.required("metadata", root.section("metadata")).flatMap(m -> name(m, problems));
         var spec = root.required("spec", root.section("spec"));
+        // As in Compose files, keys that start with x- are a place to define anchors.
+        root.keys().stream().filter(key -> key.startsWith("x-")).forEach(root::node);
         root.end();
         if (spec.isEmpty()) {
             return Optional.empty();
@@ -106,26 +111,31 @@ public final class SpecReader {
                 new SnapshotReader(problems).read(etcd.flatMap(it -> it.section("snapshots")));
         etcd.ifPresent(FieldReader::end);
         var network = new NetworkReader(problems).read(body.section("network"), k3sVersion);
-        var endpoint = new EndpointReader(problems).read(body.section("endpoint"));
+        var endpoint = new EndpointReader(problems).read(body);
         var port = loadBalancer(body.section("loadBalancer"), problems);
         var registries = new RegistriesReader(problems).read(body.section("registries"));
         var pools = new PoolReader(problems).read(body);
         var spareAfter = new SparesReader(problems).read(body.section("spares"));
-        var hosts = new HostReader(problems).read(body);
+        var hostReader = new HostReader(problems);
+        var hosts = hostReader.read(body);
         var upgrade =
                 body.section("upgrade")
                         .map(it -> new UpgradeReader(problems).read(it, hosts))
                         .orElse(UpgradeSettings.USUAL);
         body.end();
 
-        var rules = new ClusterRules(problems, places);
-        rules.check(hosts, network);
-        new BalancerRules(problems, places).check(hosts, network, endpoint, port);
+        boolean allHosts = hosts.size() == body.items("hosts").size();
+        // With a host missing, these rules would report problems that the spec does not have.
+        if (allHosts && !hosts.isEmpty() && hostReader.readAllRoles()) {
+            new ClusterRules(problems, places).check(hosts, network);
+            if (!problems.hasAt("endpoint")) {
+                new BalancerRules(problems, places).check(hosts, network, endpoint, port);
+            }
+        }
         new PodRanges(problems, places).check(server, network, hosts, pools);
         var k3sRules = new K3sRules(problems, places);
         k3sRules.check(server, agent, network, registries, hosts, !pools.isEmpty());
         port.ifPresent(number -> k3sRules.checkPort(server, number, hosts));
-        boolean allHosts = hosts.size() == body.items("hosts").size();
         if (name.isEmpty() || k3sVersion.isEmpty() || etcdVersion.isEmpty() || !allHosts) {
             return Optional.empty();
         }
@@ -156,12 +166,15 @@ public final class SpecReader {
                                 found.place(),
                                 found.path(),
                                 "wrong-value",
-                                key + " is \"" + Names.printable(found.value()) + "\"",
+                                "unsupported value \"" + Names.printable(found.value()) + "\"",
                                 "write \"" + key + ": " + wanted + "\""));
     }
 
     private static Optional<String> name(FieldReader metadata, ProblemList problems) {
         var name = metadata.required("name", metadata.text("name"));
+        // Accepted for tools that add them to every YAML file; Davit does not use them.
+        metadata.textMap("labels");
+        metadata.textMap("annotations");
         metadata.end();
         return name.flatMap(found -> {
             if (Names.isLabel(found.value())) {
@@ -199,12 +212,7 @@ public final class SpecReader {
                 .map(found -> found.value().intValue());
     }
 
-    static void notYet(Place place, String path, String what, ProblemList problems) {
-        problems.add(
-                place,
-                path,
-                "not-yet",
-                path + ": this version of Davit does not build " + what,
-                "leave it out for now");
+    static void notYet(Place place, String path, String what, String remedy, ProblemList problems) {
+        problems.add(place, path, "not-yet", "Davit does not support " + what, remedy);
     }
 }

@@ -5,6 +5,7 @@ import io.davit.controller.spec.ClusterSpec.HostSpec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Map;
 
 /** Changes values in a file's text, and nothing around them: comments and order stay. */
 public final class SpecText {
@@ -49,14 +50,19 @@ public final class SpecText {
      */
     public static byte[] withVersions(byte[] yaml, ReadSpec read, Versions versions) {
         String text = new String(yaml, StandardCharsets.UTF_8);
-        var now = ValidSpec.versions(read.spec().orElseThrow().cluster());
         var changes = new ArrayList<Change>();
-        if (read.notes().k3s().isEmpty()) {
-            changes.add(change(text, read, "k3s.version", now.k3s() + "", versions.k3s() + ""));
-        }
-        if (read.notes().etcd().isEmpty()) {
-            changes.add(change(text, read, "etcd.version", now.etcd() + "", versions.etcd() + ""));
-        }
+        Map.of("k3s.version", versions.k3s(), "etcd.version", versions.etcd())
+                .forEach((path, version) ->
+                        read.places()
+                                .text(path)
+                                .ifPresent(written ->
+                                        changes.add(
+                                                change(
+                                                        text,
+                                                        read,
+                                                        path,
+                                                        written,
+                                                        version.toString()))));
         // the later one first, so that the place of the other stays
         changes.sort(Comparator.comparingInt(Change::from).reversed());
         String next = text;

@@ -3,7 +3,9 @@ package io.davit.controller.spec;
 import io.davit.controller.spec.ClusterSpec.HostSpec;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -39,10 +41,34 @@ public record Survival(SortedSet<String> lost, List<Part> parts) {
 
     /** Without these hosts of the spec, by name. */
     public static Survival without(ClusterSpec spec, Set<String> lost) {
-        int members = spec.hosts(Role.ETCD).size();
+        var hosts = spec.hosts().stream().filter(host -> lost.contains(host.name())).toList();
+        return without(spec, count(spec.hosts()), hosts);
+    }
+
+    /** Returns the outcome of losing each host alone, in the order of the spec. */
+    public static List<Survival> withoutEach(ClusterSpec spec) {
+        Counts all = count(spec.hosts());
+        return spec.hosts().stream().map(host -> without(spec, all, List.of(host))).toList();
+    }
+
+    private record Counts(Map<Role, Integer> hosts) {
+        int of(Role role) {
+            return hosts.getOrDefault(role, 0);
+        }
+    }
+
+    private static Counts count(List<HostSpec> hosts) {
+        var counts = new EnumMap<Role, Integer>(Role.class);
+        hosts.forEach(host -> host.roles().forEach(role -> counts.merge(role, 1, Integer::sum)));
+        return new Counts(counts);
+    }
+
+    private static Survival without(ClusterSpec spec, Counts all, List<HostSpec> hosts) {
+        Counts lost = count(hosts);
+        int members = all.of(Role.ETCD);
         int quorum = members / 2 + 1;
-        int votes = left(spec, Role.ETCD, lost).size();
-        var servers = left(spec, Role.CONTROL_PLANE, lost);
+        int votes = members - lost.of(Role.ETCD);
+        int servers = all.of(Role.CONTROL_PLANE) - lost.of(Role.CONTROL_PLANE);
         boolean etcd = votes >= quorum;
         var parts = new ArrayList<Part>();
         parts.add(
@@ -53,41 +79,35 @@ public record Survival(SortedSet<String> lost, List<Part> parts) {
         parts.add(
                 new Part(
                         "API",
-                        etcd && !servers.isEmpty(),
+                        etcd && servers > 0,
                         "%d of %d control-plane hosts%s"
                                 .formatted(
-                                        servers.size(),
-                                        spec.hosts(Role.CONTROL_PLANE).size(),
+                                        servers,
+                                        all.of(Role.CONTROL_PLANE),
                                         etcd ? "" : ", but no etcd")));
-        parts.add(endpoint(spec, lost, etcd && !servers.isEmpty()));
-        int workers = left(spec, Role.WORKER, lost).size();
-        int all = spec.hosts(Role.WORKER).size();
-        parts.add(new Part("workers", all == 0 || workers > 0, "%d of %d".formatted(workers, all)));
-        return new Survival(new TreeSet<>(lost), parts);
+        parts.add(endpoint(spec, all, lost, etcd && servers > 0));
+        int workers = all.of(Role.WORKER);
+        int left = workers - lost.of(Role.WORKER);
+        parts.add(
+                new Part("workers", workers == 0 || left > 0, "%d of %d".formatted(left, workers)));
+        return new Survival(new TreeSet<>(hosts.stream().map(HostSpec::name).toList()), parts);
     }
 
-    private static Part endpoint(ClusterSpec spec, Set<String> lost, boolean api) {
-        var balancers = spec.hosts(Role.LOAD_BALANCER);
-        if (balancers.isEmpty()) {
+    private static Part endpoint(ClusterSpec spec, Counts all, Counts lost, boolean api) {
+        int balancers = all.of(Role.LOAD_BALANCER);
+        if (balancers == 0) {
             return new Part("endpoint", api, "that of the servers themselves");
         }
-        var left = left(spec, Role.LOAD_BALANCER, lost);
-        String of = "%d of %d load balancers".formatted(left.size(), balancers.size());
-        if (left.isEmpty()) {
+        int left = balancers - lost.of(Role.LOAD_BALANCER);
+        String of = "%d of %d load balancers".formatted(left, balancers);
+        if (left == 0) {
             return new Part("endpoint", false, of);
         }
-        boolean byName = spec.endpoint().virtualIp().isEmpty() && balancers.size() > 1;
+        boolean byName = spec.endpoint().virtualIp().isEmpty() && balancers > 1;
         return new Part(
                 "endpoint",
                 api,
-                of
-                        + (byName && left.size() < balancers.size()
-                                ? "; its name must not lead to lost ones"
-                                : ""));
-    }
-
-    private static List<HostSpec> left(ClusterSpec spec, Role role, Set<String> lost) {
-        return spec.hosts(role).stream().filter(host -> !lost.contains(host.name())).toList();
+                of + (byName && left < balancers ? "; its name must not lead to lost ones" : ""));
     }
 
     /** Those that stop. */

@@ -20,7 +20,6 @@ import java.util.stream.Collectors;
 final class UpgradeReader {
 
     private static final Pattern CLOCK = Pattern.compile("([01][0-9]|2[0-3]):[0-5][0-9]");
-    private static final Pattern SECONDS = Pattern.compile("[1-9][0-9]{0,2}s");
     private static final Pattern OBJECT_NAME =
             Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?");
     private static final Duration USUAL_TIMEOUT = Duration.ofMinutes(5);
@@ -40,7 +39,7 @@ final class UpgradeReader {
     UpgradeSettings read(FieldReader section, List<HostSpec> hosts) {
         var soak =
                 section.text("soak")
-                        .flatMap(it -> time(it, "upgrade-soak", "time to watch a host"))
+                        .flatMap(it -> DurationText.read(it, "0", "1h", "upgrade-soak", problems))
                         .orElse(Duration.ZERO);
         var settings =
                 new UpgradeSettings(
@@ -50,7 +49,7 @@ final class UpgradeReader {
                         section.text("canary").flatMap(it -> canary(it, hosts)),
                         soak,
                         section.text("pauseAfter").flatMap(this::stage),
-                        section.section("drain").map(this::drain),
+                        drainOf(section),
                         section.section("window").flatMap(it -> window(it, soak)),
                         checks(section),
                         section.text("holdWorkersAt")
@@ -79,21 +78,40 @@ final class UpgradeReader {
                 .filter(found.value()::equals)
                 .findFirst()
                 .or(() ->
-                        isNo(
+                        invalid(
                                 found,
                                 "upgrade-canary",
-                                "host of this file that is a worker and nothing else",
+                                "host whose only role is worker",
                                 "name one, or leave canary out"));
     }
 
     private Optional<UpgradeStage> stage(Found<String> found) {
         return UpgradeStage.of(found.value())
                 .or(() ->
-                        isNo(
+                        invalid(
                                 found,
                                 "upgrade-pause",
                                 "stage of an upgrade",
                                 "write etcd, servers or canary"));
+    }
+
+    private Optional<DrainSettings> drainOf(FieldReader upgrade) {
+        if (upgrade.isBlank("drain")) {
+            problems.add(
+                    upgrade.place(),
+                    upgrade.path("drain"),
+                    "empty-key",
+                    "the key has no value, so it is unclear whether to drain",
+                    "write drain: true or drain: false, or indent its settings below it");
+        }
+        if (upgrade.node("drain").filter(YamlTree.Scalar.class::isInstance).isPresent()) {
+            return upgrade.flag("drain")
+                    .filter(Found::value)
+                    .map(_ ->
+                            new DrainSettings(
+                                    USUAL_TIMEOUT, Optional.empty(), OnBlocked.STOP, false));
+        }
+        return upgrade.section("drain").map(this::drain);
     }
 
     private DrainSettings drain(FieldReader section) {
@@ -106,7 +124,7 @@ final class UpgradeReader {
                                 .flatMap(it ->
                                         oneOf(
                                                 it,
-                                                "way with Pods that stay",
+                                                "valid choice",
                                                 List.of(OnBlocked.values()),
                                                 OnBlocked::text))
                                 .orElse(OnBlocked.STOP),
@@ -116,17 +134,8 @@ final class UpgradeReader {
     }
 
     private Optional<Duration> grace(Found<String> found, Duration timeout) {
-        return matching(found, SECONDS)
-                .map(text -> Duration.parse("PT" + text))
-                .or(() -> TimeText.read(found.value(), Duration.ZERO, timeout))
-                .filter(grace -> grace.compareTo(timeout) < 0)
-                .or(() ->
-                        isNo(
-                                found,
-                                "upgrade-time",
-                                "time for Pods to end within the drain's timeout",
-                                "write less than %dm, as 30s, or a longer timeout"
-                                        .formatted(timeout.toMinutes())));
+        String longest = DurationText.of(timeout.minusSeconds(1));
+        return DurationText.read(found, "1s", longest, "upgrade-time", problems);
     }
 
     private Optional<MaintenanceWindow> window(FieldReader section, Duration soak) {
@@ -154,7 +163,7 @@ final class UpgradeReader {
                     section.place(),
                     section.path(),
                     "upgrade-window",
-                    "in a window of %d minutes no host may get its turn"
+                    "a window of %d minutes is too short to upgrade a host"
                             .formatted(window.length().toMinutes()),
                     "make it at least %d minutes long".formatted(least.toMinutes()));
         }
@@ -164,7 +173,7 @@ final class UpgradeReader {
     private Optional<LocalTime> clock(Found<String> found) {
         return matching(found, CLOCK)
                 .map(LocalTime::parse)
-                .or(() -> isNo(found, "upgrade-window", "time of day", "write 00:00 to 23:59"));
+                .or(() -> invalid(found, "upgrade-window", "time of day", "write 00:00 to 23:59"));
     }
 
     private Optional<ZoneId> zone(Found<String> found) {
@@ -172,7 +181,7 @@ final class UpgradeReader {
                 .filter(ZoneId.getAvailableZoneIds()::contains)
                 .map(ZoneId::of)
                 .or(() ->
-                        isNo(
+                        invalid(
                                 found,
                                 "upgrade-window",
                                 "time zone",
@@ -199,11 +208,7 @@ final class UpgradeReader {
         var kind =
                 required(section, "kind")
                         .flatMap(it ->
-                                oneOf(
-                                        it,
-                                        "kind that can be checked",
-                                        UpgradeCheck.KINDS,
-                                        text -> text));
+                                oneOf(it, "supported kind", UpgradeCheck.KINDS, text -> text));
         var namespace = required(section, "namespace").flatMap(it -> name(it, Names.LABEL));
         var name = required(section, "name").flatMap(it -> name(it, OBJECT_NAME));
         var timeout = timeout(section);
@@ -216,22 +221,17 @@ final class UpgradeReader {
     private Optional<String> name(Found<String> found, Pattern grammar) {
         return matching(found, grammar)
                 .or(() ->
-                        isNo(
+                        invalid(
                                 found,
                                 "upgrade-check",
-                                "name in Kubernetes",
+                                "valid Kubernetes name",
                                 "write it as kubectl get lists it"));
     }
 
     private Duration timeout(FieldReader section) {
         return section.text("timeout")
-                .flatMap(it -> time(it, "upgrade-time", "time to wait"))
+                .flatMap(it -> DurationText.read(it, "1m", "1h", "upgrade-time", problems))
                 .orElse(USUAL_TIMEOUT);
-    }
-
-    private Optional<Duration> time(Found<String> found, String code, String what) {
-        return TimeText.read(found.value(), Duration.ofMinutes(1), Duration.ofHours(1))
-                .or(() -> isNo(found, code, what, "write 1m to 60m"));
     }
 
     private <T> Optional<T> oneOf(
@@ -240,7 +240,7 @@ final class UpgradeReader {
                 .filter(it -> text.apply(it).equals(found.value()))
                 .findFirst()
                 .or(() ->
-                        isNo(
+                        invalid(
                                 found,
                                 "upgrade-choice",
                                 what,
@@ -257,13 +257,13 @@ final class UpgradeReader {
         return Optional.of(found.value()).filter(form.asMatchPredicate());
     }
 
-    /** Reports it; always empty. */
-    private <T> Optional<T> isNo(Found<String> found, String code, String what, String remedy) {
+    /** Reports the value, and returns empty. */
+    private <T> Optional<T> invalid(Found<String> found, String code, String what, String remedy) {
         problems.add(
                 found.place(),
                 found.path(),
                 code,
-                "\"%s\" is no %s".formatted(Names.printable(found.value()), what),
+                "\"%s\" is not a %s".formatted(Names.printable(found.value()), what),
                 remedy);
         return Optional.empty();
     }

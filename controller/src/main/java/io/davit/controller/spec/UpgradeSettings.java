@@ -74,11 +74,11 @@ public record UpgradeSettings(
         batch.ifPresent(it -> fields.put("upgrade.batch", "" + it));
         canary.ifPresent(it -> fields.put("upgrade.canary", it));
         if (!soak.isZero()) {
-            fields.put("upgrade.soak", soak.toMinutes() + "m");
+            fields.put("upgrade.soak", DurationText.of(soak));
         }
         pauseAfter.ifPresent(it -> fields.put("upgrade.pauseAfter", it.text()));
         drain.ifPresent(it -> {
-            fields.put("upgrade.drain.timeout", it.timeout().toMinutes() + "m");
+            fields.put("upgrade.drain.timeout", DurationText.of(it.timeout()));
             it.grace()
                     .ifPresent(grace -> fields.put("upgrade.drain.grace", grace.toSeconds() + "s"));
             fields.put("upgrade.drain.onBlocked", it.onBlocked().text());
@@ -86,7 +86,7 @@ public record UpgradeSettings(
         });
         window.ifPresent(it -> fields.put("upgrade.window", it.toString()));
         checks.forEach(it ->
-                fields.put("upgrade.checks[" + it + "].timeout", it.timeout().toMinutes() + "m"));
+                fields.put("upgrade.checks[" + it + "].timeout", DurationText.of(it.timeout())));
         holdWorkersAt.ifPresent(it -> fields.put("upgrade.holdWorkersAt", it.toString()));
         return fields;
     }

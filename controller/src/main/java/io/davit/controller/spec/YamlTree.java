@@ -1,6 +1,5 @@
 package io.davit.controller.spec;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /** A YAML document as read: three kinds of nodes, each with its place. */
@@ -32,25 +31,4 @@ sealed interface YamlTree {
     }
 
     record Entry(Place keyPlace, String key, YamlTree value) {}
-
-    /** Collects entries and refuses a second one of the same key. */
-    final class FieldsBuilder {
-        private final Place place;
-        private final List<Entry> entries = new ArrayList<>();
-
-        FieldsBuilder(Place place) {
-            this.place = place;
-        }
-
-        boolean add(Entry entry) {
-            if (entries.stream().anyMatch(e -> e.key().equals(entry.key()))) {
-                return false;
-            }
-            return entries.add(entry);
-        }
-
-        Fields build() {
-            return new Fields(place, entries);
-        }
-    }
 }

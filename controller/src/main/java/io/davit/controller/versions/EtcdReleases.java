@@ -73,6 +73,15 @@ public final class EtcdReleases {
                 .orElseGet(() -> new Chosen<>(fit.etcd(), note));
     }
 
+    /** Returns the newest known patch of a minor version such as "3.6". */
+    public Choice<EtcdVersion> ofMinor(String minor) {
+        return catalog.newestOf(minor)
+                .<Choice<EtcdVersion>>map(
+                        it -> new Chosen<>(offered(it), "newest known patch of " + minor))
+                .orElseGet(
+                        () -> new NotChosen<>("Davit knows no maintained patch of etcd " + minor));
+    }
+
     /**
      * The newest patch of this one's minor version that can be had here; it alone where nobody
      * knows of others.

@@ -1,6 +1,6 @@
 package io.davit.controller.versions;
 
-import java.io.IOException;
+import io.davit.controller.release.K3sMinor;
 import io.davit.controller.release.K3sVersion;
 import io.davit.controller.release.KnownReleases;
 import io.davit.controller.spec.DefaultVersions.CannotTell;
@@ -11,6 +11,7 @@ import io.davit.controller.spec.DefaultVersions.NotPublished;
 import io.davit.controller.spec.DefaultVersions.Publication;
 import io.davit.controller.spec.DefaultVersions.Published;
 import io.davit.controller.store.StateStore;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -149,6 +150,22 @@ public final class K3sReleases {
                 .findFirst()
                 .or(() -> brought)
                 .orElseGet(() -> new NotChosen<>(why(answers)));
+    }
+
+    /** Returns the head of a channel such as "latest" or "v1.34". */
+    public Choice<K3sVersion> ofChannel(String channel) throws InterruptedException {
+        KnownReleases known = overview().known();
+        // A directory, a bundle and the release list have versions but no channels.
+        return Optional.ofNullable(known.channels().get(channel))
+                .or(() -> K3sMinor.parse(channel).map(known.newestPerMinor()::get))
+                .or(() -> known.newest().filter(_ -> channel.equals("latest")))
+                .<Choice<K3sVersion>>map(
+                        version -> new Chosen<>(version, "newest in channel " + channel))
+                .orElseGet(() ->
+                        new NotChosen<>(
+                                "no release of channel "
+                                        + channel
+                                        + " is known; see davit versions"));
     }
 
     private static Optional<Chosen<K3sVersion>> best(Answer answer) {

@@ -91,6 +91,36 @@ class ChosenVersionsTest {
         assertThat(bench.planned(named).changes()).as("written down, it is the same").isEmpty();
     }
 
+    private static String withK3s(String version) {
+        return ClusterBench.BARE.replace(
+                "  network:", "  k3s: {version: " + version + "}\n  network:");
+    }
+
+    @Test
+    void aChannelInTheSpecIsResolvedOnceAndDoesNotUpgradeTheCluster() throws Exception {
+        bench.apply(withK3s("stable"), bench.planned(withK3s("stable")));
+        bench.idle();
+        theChannelMoves();
+
+        var again = bench.planned(withK3s("stable"));
+
+        assertThat(versions(again)).isEqualTo("v1.34.1+k3s1 and etcd 3.6.14");
+        assertThat(again.changes()).isEmpty();
+    }
+
+    @Test
+    void aMinorVersionKeepsItsPatchAndAnotherMinorVersionUpgrades() throws Exception {
+        var first = bench.planned(withK3s("1.33"));
+        assertThat(first.spec().k3sVersion()).hasToString("v1.33.5+k3s1");
+        bench.apply(withK3s("1.33"), first);
+        bench.idle();
+        bench.server.releases("v1.34.2+k3s1", "v1.33.6+k3s1", "v1.33.5+k3s1");
+        bench.clock.advance(Duration.ofHours(2));
+
+        assertThat(bench.planned(withK3s("1.33")).changes()).isEmpty();
+        assertThat(bench.planned(withK3s("v1.34")).spec().k3sVersion()).hasToString("v1.34.2+k3s1");
+    }
+
     @Test
     void aFileThatStopsNamingItsVersionsKeepsThem() throws Exception {
         String named =
@@ -161,7 +191,7 @@ class ChosenVersionsTest {
                 .satisfies(problem -> {
                     assertThat(problem.path()).isEqualTo("k3s.version");
                     assertThat(problem.message()).contains("/channels answered 503");
-                    assertThat(problem.remedy()).isEqualTo("write a version");
+                    assertThat(problem.remedy()).isEqualTo("write an exact version");
                 });
         String typo = ClusterBench.BARE.replace("roles: [worker]}", "roles: [worke]}");
         bench.server.broken(false);

@@ -1,6 +1,7 @@
 package io.davit.controller.spec;
 
 import io.davit.controller.release.EtcdVersion;
+import io.davit.controller.release.K3sMinor;
 import io.davit.controller.release.K3sVersion;
 import io.davit.controller.release.KnownReleases;
 import java.util.List;
@@ -33,13 +34,17 @@ record FakeVersions(Optional<K3sVersion> stable) implements DefaultVersions {
     }
 
     @Override
-    public Choice<K3sVersion> k3s(String cluster) {
+    public Choice<K3sVersion> k3s(String cluster, String channel) {
+        var ofMinor = K3sMinor.parse(channel).map(PUBLISHED.newestPerMinor()::get);
+        if (ofMinor.isPresent()) {
+            return new Chosen<>(ofMinor.get(), "newest in channel " + channel);
+        }
         return stable.<Choice<K3sVersion>>map(v -> new Chosen<>(v, "newest stable on a day"))
                 .orElseGet(() -> new NotChosen<>("the channel server does not answer"));
     }
 
     @Override
-    public Choice<EtcdVersion> etcd(String cluster, K3sVersion k3s) {
+    public Choice<EtcdVersion> etcd(String cluster, K3sVersion k3s, String minor) {
         return k3s.minor() == 33
                 ? new NotChosen<>("there is no etcd 3.6 in /srv/etcd")
                 : new Chosen<>(EtcdVersion.parse("3.6.14").orElseThrow(), "goes with K3s " + k3s);

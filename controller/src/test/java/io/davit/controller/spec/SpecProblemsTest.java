@@ -93,7 +93,10 @@ class SpecProblemsTest {
 
     @Test
     void aHugeOrDeepOrUnreadableFileIsRefusedAtOnce() {
-        assertThat(new SpecReader(K3sKeys.standard()).read(new byte[(1 << 20) + 1]).problems())
+        assertThat(
+                        new SpecReader(K3sKeys.standard())
+                                .read(new byte[SpecReader.MAX_BYTES + 1])
+                                .problems())
                 .extracting(Problem::code)
                 .containsExactly("too-large");
         assertThat(read("a: " + "[".repeat(60) + "]".repeat(60)).problems())

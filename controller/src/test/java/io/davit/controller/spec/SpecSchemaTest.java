@@ -34,15 +34,18 @@ class SpecSchemaTest {
     private static final Path FILE = Path.of("../docs/davit-v1.schema.json");
 
     /** Every field there is. */
-    private static final String WHOLE =
+    static final String WHOLE =
             """
             apiVersion: davit/v1
             kind: Cluster
             metadata:
               name: small
+              labels: {team: a}
+              annotations: {owner: b}
             spec:
               k3s:
                 version: v1.34.1+k3s1
+                channel: null
                 server: {disable: [traefik], supervisor-metrics: true}
                 agent: {kubelet-arg: [max-pods=200]}
               etcd:
@@ -338,6 +341,8 @@ class SpecSchemaTest {
             }
         }
         fields.removeAll(Set.of(".apiVersion", ".kind", "metadata.name", "spec.pools[0].role"));
+        // Davit ignores the first two; a channel is compared as the version that it selects.
+        fields.removeAll(Set.of("metadata.labels", "metadata.annotations", "spec.k3s.channel"));
         assertThat(compared).isEqualTo(fields);
     }
 
@@ -395,7 +400,7 @@ class SpecSchemaTest {
         choices(network.path("cni"), "cni: flannel", "cni: ");
         choices(network.path("flannelBackend"), "flannelBackend: vxlan", "flannelBackend: ");
         choices(
-                json.at("/properties/spec/properties/hosts/items/properties/roles/items"),
+                json.at("/properties/spec/properties/hosts/items/properties/roles/items/anyOf/0"),
                 "roles: [control-plane]",
                 "roles: [control-plane, ");
         assertThat(network.path("cni").path("default").asString())

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.common.K3sKeys;
 import io.davit.controller.Specs;
+import io.davit.controller.release.Versions;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
@@ -48,5 +49,20 @@ class SpecTextTest {
                 assertThat(changed.host(host).orElseThrow().address()).isEqualTo("198.18.0.199");
             }
         }
+    }
+
+    @Test
+    void aVersionIsReplacedHoweverItIsSpelled() {
+        String spec = SPEC.replace("v1.34.1+k3s1", "1.34.1").replace("3.5.16", "v3.5.16");
+        String wanted = SPEC.replace("v1.34.1+k3s1", "v1.33.5+k3s1").replace("3.5.16", "3.5.21");
+        var cluster = read(wanted).spec().orElseThrow().cluster();
+
+        byte[] changed =
+                SpecText.withVersions(
+                        spec.getBytes(StandardCharsets.UTF_8),
+                        read(spec),
+                        new Versions(cluster.k3sVersion(), cluster.etcdVersion()));
+
+        assertThat(new String(changed, StandardCharsets.UTF_8)).isEqualTo(wanted);
     }
 }

@@ -32,13 +32,13 @@ class UpgradeSettingsTest {
             delimiter = '|',
             textBlock =
                     """
-                    canary: s1 | canary | "s1" is no host
-                    canary: w9 | canary | "w9" is no host
+                    canary: s1 | canary | "s1" is not a host
+                    canary: w9 | canary | "w9" is not a host
                     drain: {timeout: 2h} | drain.timeout | "2h"
                     drain: {grace: 0s} | drain.grace | "0s"
-                    drain: {timeout: 1m, grace: 60s} | drain.grace | within the drain
+                    drain: {timeout: 1m, grace: 60s} | drain.grace | "60s" is out of range
                     drain: {onBlocked: ignore} | drain.onBlocked | "ignore"
-                    window: {start: 01:00, end: 05:00} | window.timeZone | missing
+                    window: {start: 01:00, end: 05:00} | window.timeZone | is required
                     window: {start: 01:00, end: 05:00, timeZone: Berlin} | window.timeZone | "Berlin"
                     window: {start: 01:00, end: 24:00, timeZone: UTC} | window.end | "24:00"
                     window: {days: [so], start: 01:00, end: 05:00, timeZone: UTC} | window.days[0] | "so"
