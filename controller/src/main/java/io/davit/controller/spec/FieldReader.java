@@ -170,6 +170,15 @@ final class FieldReader {
                     "start each item with \"- \"");
             return List.of();
         }
+        if (node.get() instanceof Scalar scalar && typed(scalar) instanceof Boolean) {
+            problems.add(
+                    scalar.place(),
+                    path(key),
+                    "wrong-type",
+                    "expected a list, found " + scalar.text(),
+                    "write the items, or omit the field");
+            return List.of();
+        }
         // A single value stands for a list with that value.
         List<YamlTree> items =
                 node.get() instanceof Items many ? many.nodes() : List.of(node.get());
