@@ -131,7 +131,8 @@ public final class ClusterVersions {
     }
 
     private static String saying(Problem problem) {
-        return problem.code() + " " + problem.message();
+        String field = problem.path().replaceAll("\\[[0-9]+]", "");
+        return problem.code() + " " + field + " " + problem.message();
     }
 
     private boolean mayKeep(Actor actor) {

@@ -78,8 +78,8 @@ public final class SpecReader {
                     "the file is empty",
                     "start with \"apiVersion: " + API_VERSION + "\"");
         }
-        return new ReadSpec(
-                spec.map(s -> new ValidSpec(s, 1)), problems.sorted(), places, versions.notes());
+        var found = spec.isEmpty() ? YamlText.likelyCause(problems.sorted()) : problems.sorted();
+        return new ReadSpec(spec.map(s -> new ValidSpec(s, 1)), found, places, versions.notes());
     }
 
     private Optional<ClusterSpec> cluster(

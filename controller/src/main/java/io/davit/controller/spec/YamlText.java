@@ -1,6 +1,7 @@
 package io.davit.controller.spec;
 
 import io.davit.controller.spec.YamlTree.Place;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -31,18 +32,26 @@ final class YamlText {
             "Davit does not expand variables or templates; write the value, or render the file"
                     + " first, for example with envsubst";
 
+    private static final String LOOKALIKE_CODE = "lookalike-character";
+
     private YamlText() {}
+
+    /** Returns only the lookalike character if there is one, since it causes the other problems. */
+    static List<Problem> likelyCause(List<Problem> problems) {
+        var cause = problems.stream().filter(it -> it.code().equals(LOOKALIKE_CODE)).toList();
+        return cause.isEmpty() ? problems : cause;
+    }
 
     /**
      * Returns the text with a space for each tab between tokens, which YAML allows and the parser
      * does not. Lines and columns stay the same. Returns empty after reporting a problem.
      */
     static Optional<String> prepare(String text, ProblemList problems) {
-        if (reportsFence(text, problems)
-                || reportsLookalike(text, problems)
-                || reportsIndentingTab(text, problems)) {
+        if (reportsFence(text, problems) || reportsIndentingTab(text, problems)) {
             return Optional.empty();
         }
+        // The text is still parsed, because a spec that an earlier release stored must open.
+        reportLookalike(text, problems);
         if (text.indexOf('\t') < 0) {
             return Optional.of(text);
         }
@@ -66,7 +75,7 @@ final class YamlText {
         return fence.isPresent();
     }
 
-    private static boolean reportsLookalike(String text, ProblemList problems) {
+    private static void reportLookalike(String text, ProblemList problems) {
         var found =
                 text.chars().allMatch(c -> c < 0xA0)
                         ? Optional.<Integer>empty()
@@ -74,17 +83,16 @@ final class YamlText {
         found.ifPresent(at -> {
             char character = text.charAt(at);
             boolean quote = character >= '\u2018' && character <= '\u201D';
-            report(
-                    text,
-                    at,
+            problems.add(
+                    place(text, at),
+                    "",
+                    LOOKALIKE_CODE,
                     "this is a %s (U+%04X), which often comes from copying and pasting"
                             .formatted(
                                     quote ? "typographic quote" : "non-breaking or invisible space",
                                     (int) character),
-                    "replace it, everywhere in the file, with " + (quote ? "\" or '" : "a space"),
-                    problems);
+                    "replace it, everywhere in the file, with " + (quote ? "\" or '" : "a space"));
         });
-        return found.isPresent();
     }
 
     private static boolean reportsIndentingTab(String text, ProblemList problems) {
@@ -124,8 +132,11 @@ final class YamlText {
 
     private static void report(
             String text, int at, String message, String remedy, ProblemList problems) {
+        problems.add(place(text, at), "", "yaml-syntax", message, remedy);
+    }
+
+    private static Place place(String text, int at) {
         int line = 1 + (int) text.chars().limit(at).filter(c -> c == '\n').count();
-        var place = new Place(line, at - text.lastIndexOf('\n', at));
-        problems.add(place, "", "yaml-syntax", message, remedy);
+        return new Place(line, at - text.lastIndexOf('\n', at));
     }
 }

@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One mistake gives one problem, which names the cause. */
 class MistakesTest {
@@ -113,6 +114,26 @@ class MistakesTest {
 
         assertThat(read.problems()).isEmpty();
         assertThat(read.notes().warnings()).singleElement().asString().contains(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "kubelet-arg: [kube-reserved=cpu=200m,memory=512Mi]",
+                "kubelet-arg: [max-pod=200]",
+                "kube-apiserver-arg: [oidc-username-prefix=\u201Csso\u201D]"
+            })
+    void aStoredSpecWithSuchAMistakeStillOpens(String keys) {
+        String yaml = withServerKeys("1.34", keys);
+
+        var stored =
+                new SpecReader(K3sKeys.standard())
+                        .readAccepted(yaml.getBytes(StandardCharsets.UTF_8), DefaultVersions.NONE);
+
+        assertThat(read(yaml).spec()).isEmpty();
+        assertThat(stored.problems()).hasSize(1);
+        assertThat(stored.spec().orElseThrow().cluster().toString())
+                .contains(keys.replaceAll(".*[\\[,]|]", ""));
     }
 
     @Test
