@@ -119,6 +119,7 @@ class KnownCausesTest {
                                     + " default route",
                             "no default route"),
                     Map.entry("1 voters would serve, 2 needed", "the guard refused"),
+                    Map.entry("no other control-plane host is ready", "the guard refused"),
                     Map.entry(
                             "path /usr/local/bin/k3s exists and was not made by Davit",
                             "Davit did not make it"),
