@@ -235,6 +235,7 @@ final class ExampleCluster implements AutoCloseable {
             String before = outside.life(host, "k3s-agent");
             lab.lab("k3s-lab-fixes", host).ok();
             await().atMost(Duration.ofMinutes(2))
+                    .ignoreExceptionsInstanceOf(AssertionError.class) // the API may be restarting
                     .until(() ->
                             !outside.life(host, "k3s-agent").equals(before)
                                     && ready("kubernetes.io/hostname=" + host).size() == 1);
