@@ -161,7 +161,7 @@ class MannersTest {
         assertThat(run("spec", "validate", "-f", file.toString())).isZero();
 
         assertThat(out.toString())
-                .contains("not checked: k3s.version is left out, and the controller chooses")
+                .contains("not checked: the exact K3s version, which the controller chooses")
                 .contains("not checked: whether other clusters")
                 .contains("next: davit plan -f " + file);
     }
