@@ -135,7 +135,8 @@ final class MessageLimitTest {
             case STRING -> "";
             case INT -> 0;
             case LONG -> 0L;
-            case FLOAT, DOUBLE, BOOLEAN, BYTE_STRING, ENUM ->
+            case ENUM -> field.getEnumType().getValues().getFirst();
+            case FLOAT, DOUBLE, BOOLEAN, BYTE_STRING ->
                     throw new AssertionError("say here what is empty: " + field.getFullName());
         };
     }
