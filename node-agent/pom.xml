@@ -17,6 +17,13 @@
     </dependency>
     <dependency>
       <groupId>io.davit</groupId>
+      <artifactId>davit-common</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.davit</groupId>
       <artifactId>davit-proto</artifactId>
     </dependency>
     <dependency>

@@ -2,6 +2,7 @@ package io.davit.controller.spec;
 
 import io.davit.common.Names;
 import io.davit.common.Nearest;
+import io.davit.controller.kubernetes.KubernetesOptions;
 import io.davit.controller.release.K3sMinor;
 import io.davit.controller.spec.FieldReader.Found;
 import java.util.Map;

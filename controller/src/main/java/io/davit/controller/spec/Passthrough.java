@@ -4,6 +4,7 @@ import io.davit.common.K3sKeys;
 import io.davit.common.K3sKeys.Kind;
 import io.davit.common.Names;
 import io.davit.common.Nearest;
+import io.davit.controller.kubernetes.KubernetesOptions;
 import io.davit.controller.release.K3sMinor;
 import io.davit.controller.release.K3sVersion;
 import io.davit.controller.spec.FieldReader.Found;

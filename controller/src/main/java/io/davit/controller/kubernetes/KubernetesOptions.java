@@ -1,4 +1,4 @@
-package io.davit.controller.spec;
+package io.davit.controller.kubernetes;
 
 import io.davit.controller.release.K3sMinor;
 import java.io.IOException;
@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The flags and feature gates of one Kubernetes version, from {@code kubernetes-options.tsv}. */
-final class KubernetesOptions {
+public final class KubernetesOptions {
 
     /** The version that the table describes. */
-    static final K3sMinor VERSION = new K3sMinor(1, 34);
+    public static final K3sMinor VERSION = new K3sMinor(1, 34);
 
     private static final KubernetesOptions TABLE = load();
 
@@ -23,19 +23,19 @@ final class KubernetesOptions {
     private final Map<String, Gate> gates = new HashMap<>();
 
     /** A feature gate, with the version that introduced it. */
-    record Gate(K3sMinor since, Optional<Lock> lock) {}
+    public record Gate(K3sMinor since, Optional<Lock> lock) {}
 
     /** From this version on, a component does not start if the gate has the other value. */
-    record Lock(boolean value, K3sMinor since) {}
+    public record Lock(boolean value, K3sMinor since) {}
 
     private KubernetesOptions() {}
 
     /** Returns the flags of a component such as "kubelet"; empty if the table lacks it. */
-    static Set<String> flags(String component) {
+    public static Set<String> flags(String component) {
         return TABLE.flags.getOrDefault(component, Set.of());
     }
 
-    static Map<String, Gate> gates() {
+    public static Map<String, Gate> gates() {
         return TABLE.gates;
     }
 
