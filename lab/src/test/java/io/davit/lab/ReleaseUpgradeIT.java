@@ -265,6 +265,9 @@ class ReleaseUpgradeIT {
     }
 
     private static void addFields(String path, JsonNode node, Set<String> fields) {
+        if (path.endsWith(".lastErrorAt")) {
+            return; // present only after a probe has failed since the agent started
+        }
         fields.add(path + " " + node.getNodeType());
         node.properties().forEach(it -> addFields(path + "." + it.getKey(), it.getValue(), fields));
         if (node.isArray()) {
