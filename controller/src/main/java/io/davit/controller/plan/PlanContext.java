@@ -174,11 +174,14 @@ public record PlanContext(
      * the machine whose place it takes.
      */
     public boolean hasNodeOfBefore(BoundHost host) {
+        boolean replaces = record.wasAnothers(host.k3sRole(), host.name(), host.id());
+        // If only a leaving server runs, the plan does not delete a replaced worker's node.
+        boolean listed = replaces && host.k3sRole() == Role.WORKER && node(host.name()).isPresent();
         boolean mayHave =
                 nodes.isPresent()
-                        ? isCordonedByUs(host)
-                        : record.hasJoined(host.k3sRole().text(), host.name(), host.id())
-                                || record.wasAnothers(host.k3sRole(), host.name(), host.id());
+                        ? isCordonedByUs(host) || listed
+                        : replaces
+                                || record.hasJoined(host.k3sRole().text(), host.name(), host.id());
         return mayHave
                 && host.k3s()
                         .filter(unit -> unit.running() || !unit.startedWith().isEmpty())
