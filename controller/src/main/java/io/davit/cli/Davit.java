@@ -6,7 +6,6 @@ import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -28,55 +27,29 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             "64:the command line is wrong",
             "69:the controller cannot be reached"
         },
-        footerHeading = "%nEnvironment:%n",
+        footerHeading = "%nFirst steps:%n",
         footer = {
-            "  DAVIT_CREDENTIAL  folder of the operator's credential"
-                    + " (default: ~/.config/davit/credential)",
-            "  NO_COLOR          set to anything: no colours",
+            "  1. On the controller machine, in the unpacked Davit archive, run:",
+            "       sudo ./install.sh --controller",
+            "       sudo davit init --name controller.example.test",
+            "       sudo systemctl enable --now davit",
+            "       sudo davit admin new alice",
+            "  2. Create a join token for your hosts:",
+            "       davit token create --uses 6 --auto-approve > token",
+            "  3. Copy the archive and the token to each host, and install the agent:",
+            "       sudo ./install.sh --agent --token-file token \\",
+            "         --controller-address controller.example.test",
+            "  4. Write a spec with the hosts' addresses, and create the cluster:",
+            "       davit spec example > cluster.yaml",
+            "       davit plan -f cluster.yaml",
+            "       davit apply -f cluster.yaml",
+            "  If something fails, run davit doctor, or davit why CLUSTER.",
             "",
-            "First steps: davit spec example > cluster.yaml, davit plan -f cluster.yaml,",
-            "davit apply -f cluster.yaml. Something does not work: davit doctor, davit why NAME."
+            "Environment:",
+            "  DAVIT_CREDENTIAL  credential directory (default: ~/.config/davit/credential)",
+            "  NO_COLOR          disables colors if it is set"
         })
 public final class Davit {
-
-    /** The subcommands by their names, in the order in which help shows them. */
-    private static final List<Map.Entry<String, Class<?>>> COMMANDS =
-            List.of(
-                    Map.entry("init", InitCommand.class),
-                    Map.entry("serve", ServeCommand.class),
-                    Map.entry("admin", AdminCommand.class),
-                    Map.entry("operators", OperatorsCommand.class),
-                    Map.entry("credential", CredentialCommand.class),
-                    Map.entry("ca", CaCommand.class),
-                    Map.entry("token", TokenCommand.class),
-                    Map.entry("hosts", HostsCommand.class),
-                    Map.entry("agents", AgentsCommand.class),
-                    Map.entry("plan", PlanCommand.class),
-                    Map.entry("apply", ApplyCommand.class),
-                    Map.entry("replace", ReplaceCommand.class),
-                    Map.entry("status", StatusCommand.class),
-                    Map.entry("why", WhyCommand.class),
-                    Map.entry("events", EventsCommand.class),
-                    Map.entry("audit", AuditCommand.class),
-                    Map.entry("operations", OperationsCommand.class),
-                    Map.entry("clusters", ClustersCommand.class),
-                    Map.entry("kubeconfig", KubeconfigCommand.class),
-                    Map.entry("etcd", EtcdCommand.class),
-                    Map.entry("versions", VersionsCommand.class),
-                    Map.entry("artifacts", ArtifactsCommand.class),
-                    Map.entry("backup", BackupCommand.class),
-                    Map.entry("restore", RestoreCommand.class),
-                    Map.entry("adopt", AdoptCommand.class),
-                    Map.entry("monitoring", MonitoringCommand.class),
-                    Map.entry("spec", SpecCommand.class),
-                    Map.entry("simulate", SimulateCommand.class),
-                    Map.entry("doctor", DoctorCommand.class),
-                    Map.entry("completion", CompletionCommand.class),
-                    Map.entry("version", VersionCommand.class),
-                    Map.entry("help", HelpCommand.class));
-
-    /** What speaks of the other subcommands. */
-    private static final Set<String> NEED_ALL = Set.of("help", "completion");
 
     private Davit() {}
 
@@ -94,23 +67,19 @@ public final class Davit {
 
     /** The command with all its subcommands. */
     public static CommandLine commandLine() {
-        return commandLine(COMMANDS);
+        return commandLine(Commands.all());
     }
 
     /** Reading the options of all subcommands takes longer than most of them do. */
     static CommandLine commandLine(String... arguments) {
-        var wanted =
-                COMMANDS.stream()
-                        .filter(it -> arguments.length > 0 && it.getKey().equals(arguments[0]))
-                        .filter(it -> !NEED_ALL.contains(it.getKey()))
-                        .toList();
-        return commandLine(wanted.isEmpty() ? COMMANDS : wanted);
+        return commandLine(Commands.neededFor(List.of(arguments)));
     }
 
     private static CommandLine commandLine(List<Map.Entry<String, Class<?>>> commands) {
         var line = new CommandLine(new Davit());
         commands.forEach(it -> line.addSubcommand(it.getKey(), it.getValue()));
         addHelp(line);
+        RootHelp.install(line);
         var exitCodes = line.getCommandSpec().usageMessage().exitCodeList();
         line.getSubcommands().values().forEach(command -> addExitCodes(command, exitCodes));
         line.setExecutionExceptionHandler(explaining());

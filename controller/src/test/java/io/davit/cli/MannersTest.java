@@ -63,7 +63,7 @@ class MannersTest {
 
     @Test
     void whatIsNearNothingGetsTheListAndNoTerminalEscapes() {
-        assertThat(wrong("xyzzy")).contains("one of init, serve, admin");
+        assertThat(wrong("xyzzy")).contains("one of spec, plan, apply");
         assertThat(wrong("xy\u001b[31mzzy")).doesNotContain("\u001b").contains("\\u001b");
         assertThat(wrong("version", "again")).contains("\"again\" is one argument too many");
         assertThat(wrong("apply")).contains("--file", "see davit apply --help");

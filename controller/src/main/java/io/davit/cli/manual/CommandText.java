@@ -52,7 +52,7 @@ public record CommandText(CommandSpec spec) {
     }
 
     /** The first sentence, without its full stop. */
-    String summary() {
+    public String summary() {
         String text = String.join(" ", description());
         int end = text.indexOf(". ");
         return (end < 0 ? text : text.substring(0, end)).replaceAll("[.]$", "");
