@@ -43,6 +43,7 @@ public final class AccessTable {
         operator(clusters + "Remove", AccessLevel.ADMIN, Optional.of(PLANNING));
         operator(clusters + "RemoveHosts", AccessLevel.MAINTAINER, Optional.of(PLANNING));
         operator(clusters + "RebootHosts", AccessLevel.MAINTAINER, Optional.of(PLANNING));
+        operator(clusters + "GetSpec", AccessLevel.VIEWER, Optional.of(QUICK));
         operator(clusters + "Kubeconfig", AccessLevel.VIEWER, Optional.of(QUICK));
 
         String snapshots = "davit.operator.v1.EtcdSnapshots/";
@@ -62,6 +63,8 @@ public final class AccessTable {
         String health = "davit.operator.v1.Health/";
         operator(health + "Why", AccessLevel.VIEWER, Optional.of(QUICK));
         operator(health + "Events", AccessLevel.VIEWER, Optional.of(QUICK));
+
+        operator("davit.operator.v1.Logs/Read", AccessLevel.MAINTAINER, Optional.of(QUICK));
 
         String hosts = "davit.operator.v1.Hosts/";
         operator(hosts + "List", AccessLevel.VIEWER, Optional.of(QUICK));
@@ -129,6 +132,7 @@ public final class AccessTable {
                         "davit.operator.v1.Clusters/Plan",
                         "davit.operator.v1.Clusters/Apply",
                         "davit.operator.v1.Clusters/Status",
+                        "davit.operator.v1.Clusters/GetSpec",
                         "davit.operator.v1.Clusters/List",
                         "davit.operator.v1.Clusters/RemoveHosts",
                         "davit.operator.v1.Clusters/RebootHosts",
@@ -143,6 +147,7 @@ public final class AccessTable {
                         "davit.operator.v1.Operations/Pause",
                         "davit.operator.v1.Health/Why",
                         "davit.operator.v1.Health/Events",
+                        "davit.operator.v1.Logs/Read",
                         "davit.operator.v1.Hosts/List",
                         "davit.operator.v1.Operators/Renew",
                         "davit.operator.v1.Releases/Versions",
@@ -163,11 +168,13 @@ public final class AccessTable {
                         "davit.operator.v1.Clusters/Plan",
                         "davit.operator.v1.Clusters/List",
                         "davit.operator.v1.Clusters/Status",
+                        "davit.operator.v1.Clusters/GetSpec",
                         "davit.operator.v1.EtcdSnapshots/List",
                         "davit.operator.v1.Operations/List",
                         "davit.operator.v1.Operations/Watch",
                         "davit.operator.v1.Health/Why",
                         "davit.operator.v1.Health/Events",
+                        "davit.operator.v1.Logs/Read",
                         "davit.operator.v1.Hosts/List",
                         "davit.operator.v1.Agents/List",
                         "davit.operator.v1.Tokens/List",

@@ -15,6 +15,8 @@ import io.davit.proto.agent.v1.ControllerMessage;
 import io.davit.proto.agent.v1.Heartbeat;
 import io.davit.proto.agent.v1.HeartbeatAck;
 import io.davit.proto.agent.v1.Hello;
+import io.davit.proto.agent.v1.JournalPage;
+import io.davit.proto.agent.v1.JournalRequest;
 import io.davit.proto.agent.v1.Observation;
 import io.davit.proto.agent.v1.ObservationReport;
 import io.davit.proto.agent.v1.ObserveRequest;
@@ -70,6 +72,7 @@ final class AgentSession implements StreamObserver<AgentMessage> {
     private final Questions<Observation> observations;
     private final Questions<CheckReport> checks;
     private final Questions<ProbeReport> probes;
+    private final Questions<JournalPage> journalPages;
     private final List<RunningBatch> batches = new CopyOnWriteArrayList<>();
     private final ObservationParts parts;
 
@@ -77,6 +80,7 @@ final class AgentSession implements StreamObserver<AgentMessage> {
     private final Condition changed = lock.newCondition();
     private State state = State.OPENED;
     private String runId = "";
+    private volatile boolean readsJournal;
     private long lastSign = System.nanoTime();
 
     private enum State {
@@ -112,6 +116,7 @@ final class AgentSession implements StreamObserver<AgentMessage> {
         this.parts = new ObservationParts(observations::waits);
         this.checks = new Questions<>(host, ids);
         this.probes = new Questions<>(host, ids);
+        this.journalPages = new Questions<>(host, ids);
         stream.disableAutoRequest();
         stream.setOnReadyHandler(outbox::drain);
         stream.setOnCancelHandler(() -> end(Status.CANCELLED, "its connection was closed"));
@@ -170,6 +175,8 @@ final class AgentSession implements StreamObserver<AgentMessage> {
             case RESULT -> result(message.getResult());
             case CHECK -> checks.answer(message.getCheck().getRequestId(), message.getCheck());
             case PROBE -> probes.answer(message.getProbe().getRequestId(), message.getProbe());
+            case JOURNAL ->
+                    journalPages.answer(message.getJournal().getRequestId(), message.getJournal());
             case CERTIFICATE_REQUEST -> certificate(message.getCertificateRequest());
             case BATCH_REFUSED ->
                     batches.stream()
@@ -198,6 +205,7 @@ final class AgentSession implements StreamObserver<AgentMessage> {
             }
             greeting = Greeting.of(hello);
             runId = greeting.runId();
+            readsJournal = hello.getReadsJournal();
         } finally {
             lock.unlock();
         }
@@ -323,6 +331,21 @@ final class AgentSession implements StreamObserver<AgentMessage> {
                         outbox.send(
                                 ControllerMessage.newBuilder()
                                         .setProbe(question.setRequestId(id))
+                                        .build()),
+                deadline);
+    }
+
+    boolean readsJournal() {
+        return readsJournal;
+    }
+
+    JournalPage journal(JournalRequest.Builder question, Duration deadline)
+            throws HostAwayException, InterruptedException {
+        return journalPages.ask(
+                id ->
+                        outbox.send(
+                                ControllerMessage.newBuilder()
+                                        .setJournal(question.setRequestId(id))
                                         .build()),
                 deadline);
     }
@@ -459,6 +482,7 @@ final class AgentSession implements StreamObserver<AgentMessage> {
         observations.fail(why);
         checks.fail(why);
         probes.fail(why);
+        journalPages.fail(why);
         batches.forEach(batch -> batch.contactLost(why));
     }
 }

@@ -171,7 +171,7 @@ public final class GrpcAgents implements Agents, AgentBuilds, LiveHosts {
         return session(host);
     }
 
-    private AgentSession session(HostId host) throws HostAwayException {
+    AgentSession session(HostId host) throws HostAwayException {
         return sessions.find(host)
                 .flatMap(HostLink::session)
                 .orElseThrow(() -> new HostAwayException(host, "it has no session"));

@@ -24,6 +24,8 @@ import io.davit.controller.status.ClusterObserver;
 import io.davit.proto.operator.v1.ApplyRequest;
 import io.davit.proto.operator.v1.ChangeResponse;
 import io.davit.proto.operator.v1.ClustersGrpc;
+import io.davit.proto.operator.v1.GetSpecRequest;
+import io.davit.proto.operator.v1.GetSpecResponse;
 import io.davit.proto.operator.v1.KubeconfigRequest;
 import io.davit.proto.operator.v1.KubeconfigResponse;
 import io.davit.proto.operator.v1.ListClustersRequest;
@@ -230,6 +232,45 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                     }
                     return answer.build();
                 });
+    }
+
+    @Override
+    public void getSpec(GetSpecRequest request, StreamObserver<GetSpecResponse> observer) {
+        Answers.unary(
+                observer,
+                () -> {
+                    var spec =
+                            require(
+                                            request.getCluster().isEmpty()
+                                                    ? onlyCluster()
+                                                    : request.getCluster())
+                                    .spec();
+                    String name = spec.cluster().name();
+                    return GetSpecResponse.newBuilder()
+                            .setCluster(name)
+                            .setGeneration(spec.generation())
+                            .setSpecYaml(clusters.specYaml(name).orElseThrow())
+                            .setK3SVersion(spec.cluster().k3sVersion().toString())
+                            .setEtcdVersion(spec.cluster().etcdVersion().toString())
+                            .build();
+                });
+    }
+
+    private String onlyCluster() {
+        List<String> names = seenNames();
+        if (names.isEmpty()) {
+            throw Answers.refusal(
+                    Status.NOT_FOUND,
+                    "there is no cluster yet",
+                    "run `davit spec draft` to start a spec from the enrolled hosts");
+        }
+        if (names.size() > 1) {
+            throw Answers.refusal(
+                    Status.INVALID_ARGUMENT,
+                    "there are %d clusters".formatted(names.size()),
+                    "name one of them: " + String.join(", ", names));
+        }
+        return names.getFirst();
     }
 
     /** The one cluster whose pools have all of these, of those that the caller has to do with. */

@@ -2,6 +2,7 @@ package io.davit.controller.serve;
 
 import io.davit.common.K3sKeys;
 import io.davit.controller.agentlink.FetchableFile;
+import io.davit.controller.agentlink.HostLogs;
 import io.davit.controller.api.AdoptionService;
 import io.davit.controller.api.AgentVersions;
 import io.davit.controller.api.AgentsService;
@@ -9,6 +10,7 @@ import io.davit.controller.api.ArtifactsService;
 import io.davit.controller.api.ClustersService;
 import io.davit.controller.api.HealthService;
 import io.davit.controller.api.LocalSnapshotsService;
+import io.davit.controller.api.LogsService;
 import io.davit.controller.api.OperationsService;
 import io.davit.controller.api.ReleasesService;
 import io.davit.controller.api.SnapshotsService;
@@ -251,6 +253,7 @@ public final class EngineWiring {
                         base.clock()),
                 snapshots,
                 new AgentsService(upgrades, agentVersions),
+                new LogsService(base.hosts(), stored.clusters(), new HostLogs(base.agents())),
                 new HealthService(
                         stored.clusters(),
                         stored.members(),

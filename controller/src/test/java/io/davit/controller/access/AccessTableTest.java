@@ -106,6 +106,8 @@ class AccessTableTest {
                         "Events",
                         "Version",
                         "Versions",
+                        "GetSpec",
+                        "Read",
                         "Differences");
         methods()
                 .forEach(method -> {

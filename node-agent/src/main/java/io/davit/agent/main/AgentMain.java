@@ -16,6 +16,7 @@ import io.davit.agent.session.Session;
 import io.davit.agent.step.Engine;
 import io.davit.agent.system.HostClock;
 import io.davit.agent.system.HostSystem;
+import io.davit.agent.system.UnitJournal;
 import io.davit.agent.upgrade.AgentUpgrade;
 import io.davit.agent.upgrade.OwnBuild;
 import io.davit.common.AtomicFiles;
@@ -31,6 +32,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -190,6 +192,13 @@ public final class AgentMain {
         }
     }
 
+    /** Returns a reader for the logs of the agent and of the units that it installs. */
+    private static UnitJournal journal(HostSystem system) {
+        var units = new ArrayList<>(Catalogue.compiledIn().unitNames());
+        units.add("davit-agent");
+        return new UnitJournal(system.processes(), units, system.clock()::now);
+    }
+
     private static void live(AgentConfig config, Path state)
             throws IOException, InterruptedException {
         var random = new SecureRandom();
@@ -233,6 +242,7 @@ public final class AgentMain {
                                     link,
                                     engine,
                                     upgrade,
+                                    journal(system),
                                     facts,
                                     version(),
                                     runId,

@@ -4,6 +4,7 @@ import io.davit.agent.health.ProbeReading;
 import io.davit.agent.health.ProbeToWire;
 import io.davit.agent.step.BatchAnswer;
 import io.davit.agent.step.Engine;
+import io.davit.agent.system.UnitJournal;
 import io.davit.agent.upgrade.SelfUpgrade;
 import io.davit.common.Names;
 import io.davit.proto.agent.v1.AgentMessage;
@@ -13,6 +14,7 @@ import io.davit.proto.agent.v1.CheckBatch;
 import io.davit.proto.agent.v1.CheckResult;
 import io.davit.proto.agent.v1.ControllerMessage;
 import io.davit.proto.agent.v1.ExecuteBatch;
+import io.davit.proto.agent.v1.JournalRequest;
 import io.davit.proto.agent.v1.ObserveRequest;
 import io.davit.proto.agent.v1.ProbeReport;
 import io.davit.proto.agent.v1.ProbeRequest;
@@ -40,10 +42,12 @@ final class Requests implements AutoCloseable {
     private final Engine engine;
     private final CertificateRequests certificates;
     private final SelfUpgrade upgrade;
+    private final UnitJournal journal;
     private final Supplier<Optional<Connection>> connections;
     private final BoundedExecutor observations = new BoundedExecutor("observe", 1, 4);
     private final BoundedExecutor checks = new BoundedExecutor("check", 2, 8);
     private final BoundedExecutor probes = new BoundedExecutor("probe", 4, 32);
+    private final BoundedExecutor logs = new BoundedExecutor("logs", 1, 8);
 
     /** One at a time, so that batches, cancellations and acknowledgements keep their order. */
     private final BoundedExecutor work = new BoundedExecutor("work", 1, 256);
@@ -58,10 +62,12 @@ final class Requests implements AutoCloseable {
             Engine engine,
             CertificateRequests certificates,
             SelfUpgrade upgrade,
+            UnitJournal journal,
             Supplier<Optional<Connection>> connections) {
         this.engine = engine;
         this.certificates = certificates;
         this.upgrade = upgrade;
+        this.journal = journal;
         this.connections = connections;
     }
 
@@ -70,6 +76,7 @@ final class Requests implements AutoCloseable {
             case OBSERVE -> observe(from, message.getObserve());
             case CHECK -> check(from, message.getCheck());
             case PROBE -> probe(from, message.getProbe());
+            case JOURNAL -> readJournal(from, message.getJournal());
             case EXECUTE -> execute(from, message.getExecute());
             case CANCEL -> inOrder(() -> engine.cancel(message.getCancel().getOperationId()));
             case RESULT_ACK -> inOrder(() -> acknowledge(from, message.getResultAck()));
@@ -167,6 +174,22 @@ final class Requests implements AutoCloseable {
                                                 request.getCall().getProbe(),
                                                 reading)))
                 .build();
+    }
+
+    private void readJournal(Connection from, JournalRequest request) {
+        var answer = AgentMessage.newBuilder();
+        Runnable reading =
+                () -> {
+                    try {
+                        from.answer(answer.setJournal(journal.read(request)).build());
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    }
+                };
+        if (!logs.take(guarded("read the journal", from, reading))) {
+            answer.getJournalBuilder().setRequestId(request.getRequestId()).setError(BUSY);
+            from.answer(answer.build());
+        }
     }
 
     private void execute(Connection from, ExecuteBatch batch) {
@@ -279,6 +302,7 @@ final class Requests implements AutoCloseable {
         observations.close();
         checks.close();
         probes.close();
+        logs.close();
         work.close();
         upgrades.close();
     }

@@ -8,6 +8,7 @@ import io.davit.agent.link.Failures;
 import io.davit.agent.session.IdentityKeeper.Rejoined;
 import io.davit.agent.step.Engine;
 import io.davit.agent.system.HostClock;
+import io.davit.agent.system.UnitJournal;
 import io.davit.agent.upgrade.SelfUpgrade;
 import io.davit.common.Names;
 import io.davit.common.Secret;
@@ -72,6 +73,7 @@ public final class Session implements AutoCloseable {
             ControllerLink link,
             Engine engine,
             SelfUpgrade upgrade,
+            UnitJournal journal,
             Supplier<HostFacts> facts,
             String agentVersion,
             String runId,
@@ -87,7 +89,8 @@ public final class Session implements AutoCloseable {
         this.runId = runId;
         this.clock = clock;
         this.random = random;
-        this.requests = new Requests(engine, link.certificates(), upgrade, link::connection);
+        this.requests =
+                new Requests(engine, link.certificates(), upgrade, journal, link::connection);
     }
 
     /**
@@ -265,7 +268,8 @@ public final class Session implements AutoCloseable {
                         .setEpochId(engine.epochId())
                         .setAgentRunId(runId)
                         .setBuild(own.build())
-                        .setOnTrial(own.onTrial());
+                        .setOnTrial(own.onTrial())
+                        .setReadsJournal(true);
         own.last().ifPresent(hello::setLastUpgrade);
         return hello.build();
     }

@@ -16,7 +16,9 @@ import io.davit.agent.session.ControllerLink;
 import io.davit.agent.session.FakeEngine;
 import io.davit.agent.session.FakeUpgrade;
 import io.davit.agent.session.Session;
+import io.davit.agent.system.FakeProcesses;
 import io.davit.agent.system.ManualClock;
+import io.davit.agent.system.UnitJournal;
 import io.davit.common.AtomicFiles;
 import io.davit.common.CheckedChain;
 import io.davit.common.JoinToken;
@@ -28,6 +30,8 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
@@ -202,6 +206,7 @@ final class AgentTest {
                             link,
                             new FakeEngine(link.ports()),
                             new FakeUpgrade(),
+                            new UnitJournal(new FakeProcesses(), List.of(), InstantSource.system()),
                             HostFacts::getDefaultInstance,
                             "1",
                             "run",

@@ -14,7 +14,9 @@ import io.davit.agent.link.TestPki;
 import io.davit.agent.step.BatchAnswer;
 import io.davit.agent.step.BlobSink;
 import io.davit.agent.step.CertificateIssuer.RefusedException;
+import io.davit.agent.system.FakeProcesses;
 import io.davit.agent.system.ManualClock;
+import io.davit.agent.system.UnitJournal;
 import io.davit.agent.upgrade.SelfUpgrade;
 import io.davit.common.CheckedChain;
 import io.davit.common.Digests;
@@ -47,6 +49,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -82,6 +85,8 @@ final class SessionTest {
     private final AtomicBoolean newToken = new AtomicBoolean();
     private final List<Duration> renewals = new CopyOnWriteArrayList<>();
     private final HostIdentity identity;
+    private final UnitJournal journal =
+            new UnitJournal(new FakeProcesses(), List.of("etcd"), InstantSource.system());
     private final Session session;
     private final FutureTask<Boolean> running;
     private final Thread thread;
@@ -96,6 +101,7 @@ final class SessionTest {
                         link,
                         engine,
                         upgrade,
+                        journal,
                         () -> HostFacts.newBuilder().setHostname("h1").build(),
                         "1.2.3",
                         "run",
@@ -180,6 +186,20 @@ final class SessionTest {
         assertThat(hello.getBuild()).isEqualTo("1.2.3-0123456789ab");
         assertThat(hello.getOnTrial()).isTrue();
         assertThat(hello.getLastUpgrade().getCode()).isEqualTo("silent");
+    }
+
+    @Test
+    void announcesAndAnswersJournalRequests() {
+        hold();
+        assertThat(received(AgentMessage::hasHello).getFirst().getHello().getReadsJournal())
+                .isTrue();
+        var request = ControllerMessage.newBuilder();
+        request.getJournalBuilder().setRequestId(4).addUnits("etcd");
+        send(request.build());
+        until(() -> !received(AgentMessage::hasJournal).isEmpty());
+        var page = received(AgentMessage::hasJournal).getFirst().getJournal();
+        assertThat(page.getRequestId()).isEqualTo(4);
+        assertThat(page.getError()).contains("journalctl: not found");
     }
 
     @Test
@@ -350,6 +370,7 @@ final class SessionTest {
                             link,
                             engine,
                             upgrade,
+                            journal,
                             HostFacts::getDefaultInstance,
                             "1",
                             "run",
