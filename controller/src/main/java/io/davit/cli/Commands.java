@@ -32,6 +32,8 @@ final class Commands {
                             List.of(
                                     Map.entry("status", StatusCommand.class),
                                     Map.entry("why", WhyCommand.class),
+                                    Map.entry("logs", LogsCommand.class),
+                                    Map.entry("support-bundle", SupportBundleCommand.class),
                                     Map.entry("events", EventsCommand.class),
                                     Map.entry("doctor", DoctorCommand.class),
                                     Map.entry("monitoring", MonitoringCommand.class))),

@@ -47,6 +47,11 @@ public final class Output {
         return format == Format.json;
     }
 
+    /** Returns true if nothing reads the output any more, as after {@code | head}. */
+    boolean isClosed() {
+        return out.checkError() || System.out.checkError();
+    }
+
     /** A line. */
     public void line(String text) {
         out.println(SafeText.of(text));

@@ -22,7 +22,9 @@ import picocli.CommandLine.Spec;
         subcommands = {
             SpecCommand.Schema.class,
             SpecCommand.Example.class,
-            SpecCommand.Validate.class
+            SpecCommand.Validate.class,
+            SpecDraftCommand.class,
+            SpecShowCommand.class
         },
         footerHeading = "%nExamples:%n",
         footer = {

@@ -40,6 +40,10 @@ final class DocumentationStory {
                                     + "|k3s|k3s-agent)\\.service$)} = 0;",
                             "a needrestart setting, not a command"),
                     Map.entry("davit status prod --watch", "goes on until Ctrl-C"),
+                    Map.entry("davit logs s1 k3s -f", "runs until Ctrl-C"),
+                    Map.entry(
+                            "davit spec draft --name prod --virtual-ip 192.0.2.100 > cluster.yaml",
+                            "needs unassigned hosts: SmallClusterIT"),
                     Map.entry("kubectl get nodes", "./quickstart runs it"),
                     Map.entry("kubectl run hello --image=nginx", "the lab has no image registry"),
                     Map.entry("kubectl get pod hello --watch", "runs until Ctrl-C"),
@@ -374,6 +378,10 @@ final class DocumentationStory {
         type("davit why prod/worker-3");
         means("3f9a01c2", () -> ask("davit hosts | grep prod/e1 | cut -c1-8"));
         type("davit why 3f9a01c2");
+        type("davit logs prod/worker-3");
+        type("davit logs e1 etcd --since 10m");
+        type("davit support-bundle");
+        type("davit spec show prod > cluster-accepted.yaml");
         type("davit events --since 2h");
         type("davit events --cluster prod --since 7d");
         type("davit operations");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.regex.Pattern;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
@@ -39,6 +40,8 @@ class SmallClusterIT {
     void agentsRegisteredByThemselvesAndAreUnassigned() {
         String hosts = cluster.davit("hosts").ok();
         assertThat(hosts.lines().filter(line -> line.contains("unassigned"))).hasSize(6);
+        assertThat(cluster.davit("spec", "draft").ok())
+                .contains("- {name: w2, address: 198.18.0.16, roles: [worker]}");
     }
 
     @Test
@@ -178,6 +181,54 @@ class SmallClusterIT {
                                         "/etc/davit")
                                 .out())
                 .isEmpty();
+    }
+
+    @Test
+    @Order(7)
+    void logsComeFromTheJournalOfTheHost() {
+        List<String> journal =
+                cluster.lab.sh("e1", "journalctl -u etcd -o cat").ok().lines().toList();
+        assertThat(cluster.davit("logs", "e1", "etcd", "--tail", "10000").ok().lines())
+                .hasSizeGreaterThanOrEqualTo(journal.size())
+                .first(InstanceOfAssertFactories.STRING)
+                .endsWith("Z etcd: " + journal.getFirst());
+        assertThat(cluster.davit("logs", "small/w1", "--tail", "3").ok().lines()).hasSize(3);
+        var foreign = cluster.davit("logs", "w1", "systemd-journald");
+        assertThat(foreign.exitCode()).isEqualTo(3);
+        assertThat(foreign.err()).contains("use one of davit-agent, k3s-agent");
+    }
+
+    @Test
+    @Order(7)
+    void theSupportBundleHasLogsAndNoTokenOrKey() {
+        String bundle =
+                cluster.lab
+                        .sh(
+                                "ctl",
+                                "davit support-bundle --to /root/bundle.tar.gz && tar -xzOf"
+                                        + " /root/bundle.tar.gz")
+                        .ok();
+        assertThat(bundle)
+                .contains(
+                        "Z etcd: ",
+                        "Z k3s: ",
+                        "Z k3s-agent: ",
+                        "Z davit-agent: ",
+                        cluster.davit("spec", "show").ok())
+                .doesNotContain("not included");
+        String secrets =
+                cluster.lab
+                        .sh(
+                                "s1",
+                                """
+                                cd /etc/rancher/k3s
+                                for file in token agent-token; do sed 's/.*://' $file; echo; done
+                                for file in etcd/client.key /var/lib/rancher/k3s/server/tls/*.key; do sed -n 2p $file; done
+                                """)
+                        .ok();
+        assertThat(secrets.lines().filter(line -> !line.isEmpty()))
+                .hasSizeGreaterThan(5)
+                .noneMatch(bundle::contains);
     }
 
     private List<String> modes(String host, String... files) {

@@ -15,6 +15,7 @@ import io.davit.proto.operator.v1.HealthGrpc;
 import io.davit.proto.operator.v1.HostsGrpc;
 import io.davit.proto.operator.v1.LocalGrpc;
 import io.davit.proto.operator.v1.LocalSnapshotsGrpc;
+import io.davit.proto.operator.v1.LogsGrpc;
 import io.davit.proto.operator.v1.OperationsGrpc;
 import io.davit.proto.operator.v1.OperatorsGrpc;
 import io.davit.proto.operator.v1.ReleasesGrpc;
@@ -203,6 +204,11 @@ public final class Connection implements AutoCloseable {
     /** Why something is as it is, and what happened. */
     public HealthGrpc.HealthBlockingStub health() {
         return HealthGrpc.newBlockingStub(calls);
+    }
+
+    /** Returns the stub for the logs of hosts. The controller sets the deadline. */
+    public LogsGrpc.LogsBlockingStub logs() {
+        return LogsGrpc.newBlockingStub(calls);
     }
 
     /** Tokens. */
