@@ -22,9 +22,11 @@ import picocli.CommandLine.Spec;
 /** The way to a first admin. */
 @Command(
         name = "admin",
-        description =
-                "Makes the first admin, as root on the controller's host; others come by davit"
-                        + " operators.",
+        description = {
+            "Create the first admin.",
+            "Run this as root on the controller machine. To add more operators, use davit operators"
+                    + " add."
+        },
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {AdminCommand.New.class},
         footerHeading = "%nExamples:%n",
@@ -33,9 +35,11 @@ final class AdminCommand extends CommandGroup {
 
     @Command(
             name = "new",
-            description =
-                    "Makes an operator with access level admin and writes their credential for the"
-                            + " user who runs this (through sudo, too).",
+            description = {
+                "Create an admin and write their credential.",
+                "The credential is written to the home directory of the user who runs the command."
+                        + " With sudo, that is the user who ran sudo."
+            },
             footerHeading = "%nExamples:%n",
             footer = {
                 "  sudo davit admin new alice",
@@ -49,7 +53,7 @@ final class AdminCommand extends CommandGroup {
         @Option(
                 names = "--out",
                 paramLabel = "DIR",
-                description = "Writes the credential into this folder.")
+                description = "Write the credential to this directory.")
         private Optional<Path> out = Optional.empty();
 
         @Option(
@@ -68,8 +72,8 @@ final class AdminCommand extends CommandGroup {
             if (Files.exists(folder.resolve("operator.key"))) {
                 throw new CliException(
                         ExitCode.FAILED,
-                        "cannot write credential " + folder + ": there is one already",
-                        "move it away, or choose another folder with --out DIR");
+                        "cannot write credential " + folder + ": a credential already exists there",
+                        "move the existing credential, or choose another directory with --out DIR");
             }
             NewAdminResponse made;
             try (Connection connection = Connection.local(socket)) {
@@ -83,7 +87,7 @@ final class AdminCommand extends CommandGroup {
             }
             write(made, folder, out.isPresent() ? new Invoker(folder, Optional.empty()) : invoker);
             new Output(command.commandLine().getOut(), Output.Format.text)
-                    .line("operator " + name + " is an admin; credential in " + folder);
+                    .line("operator " + name + " is an admin; the credential is in " + folder);
             return ExitCode.OK;
         }
 
@@ -104,7 +108,8 @@ final class AdminCommand extends CommandGroup {
                 throw new CliException(
                         ExitCode.FAILED,
                         "cannot write credential " + folder + ": " + e.getMessage(),
-                        "make another admin once the folder can be written; this one has no key");
+                        "the key of this admin was not saved; make the directory writable, then"
+                                + " create another admin");
             }
         }
     }

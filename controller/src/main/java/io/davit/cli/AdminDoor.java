@@ -18,8 +18,8 @@ final class AdminDoor {
             names = "--socket",
             paramLabel = "FILE",
             description =
-                    "The controller's socket (default: /run/davit/admin.sock for root on its host;"
-                            + " elsewhere your credential is used).")
+                    "The controller's socket (default: /run/davit/admin.sock if it exists and no"
+                            + " context is selected; otherwise your credential is used).")
     private Optional<Path> socket = Optional.empty();
 
     <A> A ask(Function<Connection, A> asRoot, Function<Connection, A> asAdmin) {

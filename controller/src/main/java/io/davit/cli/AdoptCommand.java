@@ -19,9 +19,12 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "adopt",
-        description =
-                "Lists what differs between a restored controller's state and what is found; with"
-                        + " --confirm takes the state as the right one and leaves adopt mode.",
+        description = {
+            "Review a restored controller and let it take over.",
+            "Lists the differences between the restored state and the hosts. With --confirm,"
+                + " accepts the restored state and ends the read-only adopt mode. This command does"
+                + " not import existing clusters."
+        },
         footerHeading = "%nExamples:%n",
         footer = {
             "  davit adopt",
@@ -30,17 +33,17 @@ import picocli.CommandLine.Option;
         })
 final class AdoptCommand implements Callable<Integer> {
 
-    @Option(names = "--confirm", description = "Leaves adopt mode; the controller starts anew.")
+    @Option(names = "--confirm", description = "End adopt mode. The controller restarts.")
     private boolean confirm;
 
-    @Option(names = "--yes", description = "Do not ask.")
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
     @Option(
             names = "--without",
             paramLabel = "HOST",
             arity = "1..*",
-            description = "Hosts that are away and need not be waited for.")
+            description = "Do not wait for these offline hosts.")
     private List<String> without = List.of();
 
     @Mixin private OutputOptions output = new OutputOptions();
@@ -61,7 +64,7 @@ final class AdoptCommand implements Callable<Integer> {
 
     private static void print(DifferencesResponse answer, Output out) {
         out.line(
-                "This controller was restored from a backup of %s, epoch %d. It touches no host."
+                "This controller was restored from a backup taken at %s (epoch %d). It is in adopt mode and changes no hosts."
                         .formatted(
                                 Instant.ofEpochSecond(answer.getBackedUpAt().getSeconds()),
                                 answer.getEpoch()));
@@ -75,17 +78,17 @@ final class AdoptCommand implements Callable<Integer> {
                             host.getCluster().isEmpty()
                                     ? "-"
                                     : host.getCluster() + "/" + host.getNameInCluster(),
-                            host.getConnected() ? "connected" : "away",
+                            host.getConnected() ? "connected" : "offline",
                             host.getConnected() ? Long.toString(host.getHighestEpoch()) : "?"));
         }
-        out.table(List.of("HOST", "HOSTNAME", "CLUSTER", "SESSION", "OBEYED EPOCH"), rows);
+        out.table(List.of("HOST", "HOSTNAME", "CLUSTER", "SESSION", "HIGHEST EPOCH"), rows);
         answer.getHostsList().stream()
                 .filter(host -> !host.getProblem().isEmpty())
                 .forEach(host -> out.line("! " + host.getHostname() + ": " + host.getProblem()));
         answer.getUnknownAgentsList()
                 .forEach(agent ->
                         out.line(
-                                "! agent %s came %s and is refused: %s"
+                                "! agent %s tried to connect %s and was refused: %s"
                                         .formatted(
                                                 agent.getHostId(),
                                                 Times.relative(agent.getLastSeen(), Instant.now()),
@@ -95,12 +98,12 @@ final class AdoptCommand implements Callable<Integer> {
                     out.line("");
                     out.line(PlanText.of(plan).stripTrailing());
                 });
-        answer.getUnplannedList().forEach(why -> out.line("! no plan for cluster " + why));
+        answer.getUnplannedList().forEach(why -> out.line("! cannot plan cluster " + why));
         out.line("");
-        out.line("What a backup cannot know:");
+        out.line("Changes that the backup may be missing:");
         answer.getUnknownList().forEach(sentence -> out.line("  - " + sentence));
         out.line("");
-        out.line("next: davit adopt --confirm; it changes nothing on any host by itself");
+        out.line("next: run davit adopt --confirm, which does not itself change any host");
     }
 
     private int confirm(Output out) {
@@ -119,7 +122,7 @@ final class AdoptCommand implements Callable<Integer> {
                 answer,
                 () ->
                         out.line(
-                                "adopted; the controller starts anew with epoch %d"
+                                "adopt mode ended; the controller restarts with epoch %d"
                                         .formatted(answer.getEpoch())));
         return ExitCode.OK;
     }
@@ -129,15 +132,17 @@ final class AdoptCommand implements Callable<Integer> {
         if (console == null || !console.isTerminal()) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "cannot ask whether to adopt: this is not a terminal",
-                    "say it with --yes");
+                    "cannot ask for confirmation: this is not a terminal",
+                    "add --yes to confirm");
         }
-        String said = console.readLine("Have you read davit adopt? Type adopt to go on: ");
+        String said =
+                console.readLine(
+                        "Review the output of davit adopt first. Type adopt to continue: ");
         if (!"adopt".equals(said)) {
             throw new CliException(
                     ExitCode.FAILED,
-                    "not adopted; nothing was changed",
-                    "davit adopt lists what differs");
+                    "not confirmed; nothing was changed",
+                    "run davit adopt to review the differences");
         }
     }
 }

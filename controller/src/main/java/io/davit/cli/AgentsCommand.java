@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
 /** The agents' own builds: without a subcommand, what each host runs. */
 @Command(
         name = "agents",
-        description = "Shows which version each host's agent runs; upgrades agents.",
+        description = "List and upgrade the Davit agents on hosts.",
         subcommands = {
             AgentsCommand.Upgrade.class,
             AgentsCommand.Cancel.class,
@@ -55,18 +55,19 @@ final class AgentsCommand implements Callable<Integer> {
     @Command(
             name = "upgrade",
             description = {
-                "Replaces the agents' builds by the controller's own: one host, one more, then more"
-                        + " at a time. Nothing that runs on the hosts is touched.",
-                "A host whose new agent does not report in time goes back by itself; that ends the"
-                        + " upgrade, and the others stay as they are. Ctrl-C ends the watching, not"
-                        + " the upgrade."
+                "Upgrade agents to the controller's version.",
+                "Upgrades one host, then a second host, then larger batches. The cluster's services"
+                        + " on the hosts are not restarted.",
+                "If a new agent does not report in time, its host rolls back automatically. The"
+                        + " upgrade then stops, and the other hosts stay unchanged. Ctrl-C stops"
+                        + " watching; the upgrade continues."
             },
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
-                "0:every agent runs it",
-                "3:it was refused, or ended otherwise",
-                "64:wrong usage",
-                "69:the controller cannot be reached"
+                "0:all selected agents run the target version, or --dry-run succeeded",
+                "3:the upgrade was refused, did not complete, or exceeded --timeout",
+                "64:invalid command line",
+                "69:the controller is unreachable"
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -80,7 +81,7 @@ final class AgentsCommand implements Callable<Integer> {
                 names = "--host",
                 paramLabel = "HOST",
                 description =
-                        "Only this host: its name, CLUSTER/NAME, or the first digits of its id. May"
+                        "Upgrade only this host, given as NAME, CLUSTER/NAME or an ID prefix. Can"
                                 + " be repeated.")
         private List<String> hosts = List.of();
 
@@ -89,16 +90,16 @@ final class AgentsCommand implements Callable<Integer> {
                 paramLabel = "VERSION",
                 defaultValue = "",
                 description =
-                        "To this version, or this build, of those that davit agents lists (default:"
-                                + " the controller's own).")
+                        "The target version or build, from the list in davit agents (default: the"
+                                + " controller's version).")
         private String version = "";
 
         @Option(
                 names = "--again",
-                description = "Also where this build was tried before and went back.")
+                description = "Also retry hosts that rolled back from this build before.")
         private boolean again;
 
-        @Option(names = "--yes", description = "Begins without asking.")
+        @Option(names = "--yes", description = "Do not ask for confirmation.")
         private boolean yes;
 
         @Mixin private OutputOptions output = new OutputOptions();
@@ -125,7 +126,9 @@ final class AgentsCommand implements Callable<Integer> {
                     return ExitCode.FAILED;
                 }
                 if (!answer.hasUpgrade()) {
-                    out.show(answer, () -> out.line("Nothing to do: every agent runs it."));
+                    out.show(
+                            answer,
+                            () -> out.line("Nothing to do: all agents already run this version."));
                     return ExitCode.OK;
                 }
                 return new AgentsWatch(out, controller).until(answer.getUpgrade().getId());
@@ -142,14 +145,18 @@ final class AgentsCommand implements Callable<Integer> {
                     out,
                     AgentsText.would(would.getUpgrade()).stripTrailing(),
                     "yes",
-                    "nobody has approved it",
-                    "davit agents upgrade with --yes");
+                    "the agent upgrade needs confirmation",
+                    "run the command again with --yes");
         }
     }
 
     @Command(
             name = "cancel",
-            description = "Replaces no further agent; those on trial end theirs.",
+            description = {
+                "Cancel the running agent upgrade.",
+                "No further agents are upgraded. Hosts that are already testing the new agent"
+                        + " finish that test."
+            },
             footerHeading = "%nExamples:%n",
             footer = "  davit agents cancel")
     static final class Cancel implements Callable<Integer> {
@@ -168,7 +175,7 @@ final class AgentsCommand implements Callable<Integer> {
                     answer,
                     () ->
                             out.line(
-                                    "upgrade %s of agents is cancelled; davit agents shows how far it came"
+                                    "agent upgrade %s is cancelled; run davit agents to see which hosts were upgraded"
                                             .formatted(answer.getUpgrade().getId())));
             return ExitCode.OK;
         }
@@ -177,10 +184,10 @@ final class AgentsCommand implements Callable<Integer> {
     @Command(
             name = "import",
             description = {
-                "Takes an agent's archive among those that hosts may be upgraded to, as root on the"
-                        + " controller's host while davit serve runs.",
-                "The controller brings its own version for its own architecture; this is for"
-                        + " others."
+                "Import an agent archive for upgrades.",
+                "Run this as root on the controller machine while the controller is running.",
+                "The controller already includes the agent for its own version and architecture."
+                        + " Use this command for other versions and architectures."
             },
             footerHeading = "%nExamples:%n",
             footer = "  davit agents import davit-agent-0.2.0-linux-arm64.tar.gz")
@@ -229,7 +236,7 @@ final class AgentsCommand implements Callable<Integer> {
             return new CliException(
                     ExitCode.FAILED,
                     "cannot import " + file + ": " + why,
-                    "as root on the controller's host: davit agents import FILE");
+                    "run davit agents import FILE as root on the controller machine");
         }
 
         /** Named by its SHA-256. */

@@ -40,7 +40,10 @@ final class AgentsWatch {
     int until(String upgrade) {
         var detached =
                 new Thread(() ->
-                        out.line("\nDetached. The upgrade goes on: davit agents shows how far."));
+                        out.line(
+                                "\n"
+                                    + "Detached. The upgrade continues; run davit agents to see its"
+                                    + " progress."));
         Runtime.getRuntime().addShutdownHook(detached);
         try {
             AgentsUpgrade ended = follow(upgrade);
@@ -62,8 +65,8 @@ final class AgentsWatch {
                 if (!now.get().getId().equals(upgrade)) {
                     throw new CliException(
                             ExitCode.FAILED,
-                            "cannot follow upgrade " + upgrade + ": another one has begun",
-                            "davit agents shows it");
+                            "cannot follow upgrade " + upgrade + ": another upgrade has started",
+                            "run davit agents to see the new upgrade");
                 }
                 tell(now.get());
                 if (!now.get().getState().equals("running")) {
@@ -72,9 +75,10 @@ final class AgentsWatch {
             } else if (System.nanoTime() - heard > PATIENCE.toNanos()) {
                 throw new CliException(
                         ExitCode.UNREACHABLE,
-                        "cannot follow upgrade %s: the controller has been away for %d s"
+                        "cannot follow upgrade %s: the controller has been unreachable for %d s"
                                 .formatted(upgrade, PATIENCE.toSeconds()),
-                        "it goes on when the controller is back: davit agents");
+                        "the upgrade continues when the controller is running; check it with davit"
+                                + " agents");
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }
@@ -116,7 +120,7 @@ final class AgentsWatch {
         if (!now.getWaitsFor().equals(waited)) {
             waited = now.getWaitsFor();
             if (!waited.isEmpty()) {
-                out.line("waits: " + waited);
+                out.line("waiting: " + waited);
             }
         }
     }

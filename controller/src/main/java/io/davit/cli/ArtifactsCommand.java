@@ -24,9 +24,11 @@ import picocli.CommandLine.Parameters;
 /** The files that the controller holds for hosts: without a subcommand, their list. */
 @Command(
         name = "artifacts",
-        description =
-                "Lists the files that the controller holds; fetches or removes some, or makes and"
-                        + " takes the bundle of a site without a network.",
+        description = {
+            "Manage cached downloads and air-gap bundles.",
+            "Without a subcommand, lists the files that the controller caches for hosts: K3s, its"
+                    + " images, etcd and OS packages."
+        },
         subcommands = {
             ArtifactsCommand.Fetch.class,
             ArtifactsCommand.Remove.class,
@@ -45,7 +47,8 @@ final class ArtifactsCommand implements Callable<Integer> {
         ListArtifactsResponse answer =
                 ControllerCall.controller(connection ->
                         connection.artifacts().list(ListArtifactsRequest.getDefaultInstance()));
-        out.show(answer, () -> table(out, answer.getArtifactsList(), "none yet"));
+        out.show(
+                answer, () -> table(out, answer.getArtifactsList(), "no artifacts are cached yet"));
         return ExitCode.OK;
     }
 
@@ -58,7 +61,7 @@ final class ArtifactsCommand implements Callable<Integer> {
         for (Artifact a : artifacts) {
             rows.add(
                     List.of(
-                            a.getArtifact().isEmpty() ? "(not known)" : a.getArtifact(),
+                            a.getArtifact().isEmpty() ? "(unknown)" : a.getArtifact(),
                             a.getVersion().isEmpty() ? "-" : a.getVersion(),
                             a.getArch().isEmpty() ? "-" : a.getArch(),
                             String.format(Locale.ROOT, "%.1f MiB", a.getSizeBytes() / 1048576.0),
@@ -88,9 +91,10 @@ final class ArtifactsCommand implements Callable<Integer> {
 
     @Command(
             name = "fetch",
-            description =
-                    "Fetches a release ahead of a plan that needs it, each file held to its"
-                            + " published SHA-256.",
+            description = {
+                "Download a K3s release to the controller in advance.",
+                "Each file is verified against its published SHA-256."
+            },
             footerHeading = "%nExamples:%n",
             footer = {
                 "  davit artifacts fetch --k3s v1.34.1+k3s1",
@@ -102,13 +106,15 @@ final class ArtifactsCommand implements Callable<Integer> {
                 names = "--k3s",
                 required = true,
                 paramLabel = "VERSION",
-                description = "K3s version: v1.34.1+k3s1 (davit versions lists them).")
+                description =
+                        "The K3s version, such as v1.34.1+k3s1. Run davit versions for a list.")
         private String k3s = "";
 
         @Option(
                 names = "--etcd",
                 paramLabel = "VERSION",
-                description = "etcd version (default: the one that goes with this K3s).")
+                description =
+                        "The etcd version (default: the version that matches this K3s version).")
         private String etcd = "";
 
         @Option(
@@ -116,7 +122,8 @@ final class ArtifactsCommand implements Callable<Integer> {
                 paramLabel = "ARCH",
                 split = ",",
                 description =
-                        "amd64, arm64 (default: those of the hosts that are known, else amd64).")
+                        "Architectures: amd64, arm64 (default: those of the enrolled hosts, or"
+                                + " amd64 if there are none).")
         private List<String> archs = List.of();
 
         @Mixin private OutputOptions output = new OutputOptions();
@@ -132,15 +139,23 @@ final class ArtifactsCommand implements Callable<Integer> {
             FetchArtifactsResponse answer =
                     ControllerCall.controller(connection -> connection.artifacts().fetch(request));
             Output out = output.out();
-            out.show(answer, () -> table(out, answer.getArtifactsList(), "nothing is published"));
+            out.show(
+                    answer,
+                    () ->
+                            table(
+                                    out,
+                                    answer.getArtifactsList(),
+                                    "no files are published for this release"));
             return ExitCode.OK;
         }
     }
 
     @Command(
             name = "remove",
-            description =
-                    "Removes a file, or all that no cluster needs. What a cluster needs stays.",
+            description = {
+                "Remove one cached file, or all unused files.",
+                "Files that a cluster needs are never removed."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  davit artifacts remove --unused", "  davit artifacts remove 4f0e2a91"})
     static final class Remove implements Callable<Integer> {
@@ -151,7 +166,7 @@ final class ArtifactsCommand implements Callable<Integer> {
                 description = "The file's SHA-256, or at least its first 8 digits.")
         private String sha256 = "";
 
-        @Option(names = "--unused", description = "All files that no cluster needs.")
+        @Option(names = "--unused", description = "Remove all files that no cluster needs.")
         private boolean unused;
 
         @Mixin private OutputOptions output = new OutputOptions();
@@ -161,8 +176,8 @@ final class ArtifactsCommand implements Callable<Integer> {
             if (unused != sha256.isEmpty()) {
                 throw new CliException(
                         ExitCode.USAGE,
-                        "cannot remove artifacts: want either a SHA-256 or --unused",
-                        "davit artifacts lists them");
+                        "cannot remove artifacts: expected either a SHA-256 or --unused",
+                        "run davit artifacts to list the files");
             }
             var request =
                     RemoveArtifactsRequest.newBuilder().setSha256(sha256).setUnused(unused).build();

@@ -37,10 +37,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "export",
         description = {
-            "Makes one bundle of K3s, its images, etcd and OS packages, on a machine that has a"
-                    + " network. It needs no controller; davit artifacts import takes it.",
-            "Each file is held to its published SHA-256; OS packages come by this machine's apt,"
-                    + " which checks their archive's signatures."
+            "Create a bundle for an air-gapped site.",
+            "The bundle contains K3s, its images, etcd and OS packages. Run this on a machine with"
+                + " internet access; no controller is needed. Load the bundle with davit artifacts"
+                + " import.",
+            "Each file is verified against its published SHA-256. OS packages are downloaded with"
+                    + " this machine's apt, which verifies the repository signatures."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -61,20 +63,21 @@ final class ArtifactsExportCommand implements Callable<Integer> {
     @Option(
             names = "--k3s",
             paramLabel = "VERSION",
-            description = "K3s version: v1.34.1+k3s1 (default: the newest stable one).")
+            description =
+                    "The K3s version, such as v1.34.1+k3s1 (default: the latest stable version).")
     private String k3s = "";
 
     @Option(
             names = "--etcd",
             paramLabel = "VERSION",
-            description = "etcd version (default: the one that goes with this K3s).")
+            description = "The etcd version (default: the version that matches this K3s version).")
     private String etcd = "";
 
     @Option(
             names = "--arch",
             paramLabel = "ARCH",
             split = ",",
-            description = "amd64, arm64 (default: amd64).")
+            description = "Architectures: amd64, arm64 (default: amd64).")
     private List<String> archs = List.of("amd64");
 
     @Option(
@@ -82,26 +85,28 @@ final class ArtifactsExportCommand implements Callable<Integer> {
             paramLabel = "RELEASE[=SOURCES]",
             split = ",",
             description =
-                    "OS releases of load balancers: debian-12, debian-13, ubuntu-22.04,"
-                        + " ubuntu-24.04, ubuntu-26.04; each other than this machine's own with an"
-                        + " apt sources file that serves it; none (default: this machine's own).")
+                    "OS releases of the load balancers: debian-12, debian-13, ubuntu-22.04,"
+                        + " ubuntu-24.04, ubuntu-26.04, or none (default: this machine's release)."
+                        + " For a release other than this machine's, append =SOURCES, an apt"
+                        + " sources file for that release.")
     private List<String> systems = List.of();
 
     @Option(
             names = "--without-images",
-            description = "Leaves K3s' images out: the site has a registry for them.")
+            description =
+                    "Omit the K3s images. Use this if the site has a registry that serves them.")
     private boolean withoutImages;
 
     @Option(
             names = "--k3s-source",
             paramLabel = "URL|DIR",
-            description = "Where K3s' releases are (default: as published).")
+            description = "Where to download K3s releases (default: the upstream releases).")
     private String k3sSource = ControllerConfig.DEFAULT_K3S;
 
     @Option(
             names = "--etcd-source",
             paramLabel = "URL|DIR",
-            description = "Where etcd's releases are (default: as published).")
+            description = "Where to download etcd releases (default: the upstream releases).")
     private String etcdSource = ControllerConfig.DEFAULT_ETCD;
 
     @Spec private CommandSpec command = CommandSpec.create();
@@ -112,7 +117,9 @@ final class ArtifactsExportCommand implements Callable<Integer> {
         var today = LocalDate.now(ZoneOffset.UTC);
         Path target = Path.of(file.isEmpty() ? "davit-bundle-" + today + ".tar" : file);
         if (!ARCHS.containsAll(archs)) {
-            throw usage("architectures are amd64 and arm64", "--arch amd64,arm64");
+            throw usage(
+                    "unknown architecture in " + String.join(",", archs),
+                    "use --arch amd64, --arch arm64 or --arch amd64,arm64");
         }
         try {
             var packages = systems(); // what can be wrong without a network comes first
@@ -130,19 +137,20 @@ final class ArtifactsExportCommand implements Callable<Integer> {
             out.line("wrote %s, %d MiB".formatted(target, made.sizeBytes() >> 20));
             made.contents().forEach(line -> out.line("  " + line));
             if (wanted.systems().isEmpty()) {
-                out.line("  no OS packages: hosts that balance need apt sources of the site");
+                out.line("  no OS packages: load balancers need an apt repository at the site");
             }
             out.line("sha256 " + made.sha256());
             out.line(
-                    "Take file and SHA-256 to the site by different ways, then: davit artifacts"
-                            + " import FILE --sha256 SHA256");
+                    "Send the file and its SHA-256 to the site over separate channels. Then run:"
+                            + " davit artifacts import FILE --sha256 SHA256");
             return ExitCode.OK;
         } catch (ArtifactException e) {
             throw failed(e.getMessage(), e.remedy());
         } catch (BadBundleException | IOException e) {
             throw failed(
                     e.getMessage(),
-                    "what was fetched is kept beside it; the same command goes on from there");
+                    "completed downloads are kept next to the bundle; run the same command again to"
+                            + " resume");
         }
     }
 
@@ -150,7 +158,9 @@ final class ArtifactsExportCommand implements Callable<Integer> {
         if (!k3s.isEmpty()) {
             return K3sVersion.parse(k3s)
                     .orElseThrow(() ->
-                            usage("\"" + k3s + "\" is not a K3s version", "such as v1.34.1+k3s1"));
+                            usage(
+                                    "\"" + k3s + "\" is not a K3s version",
+                                    "use a version such as v1.34.1+k3s1"));
         }
         boolean upstream = k3sSource.equals(ControllerConfig.DEFAULT_K3S);
         return chosen(
@@ -172,7 +182,9 @@ final class ArtifactsExportCommand implements Callable<Integer> {
         if (!etcd.isEmpty()) {
             return EtcdVersion.parse(etcd)
                     .orElseThrow(() ->
-                            usage("\"" + etcd + "\" is not an etcd version", "such as 3.6.14"));
+                            usage(
+                                    "\"" + etcd + "\" is not an etcd version",
+                                    "use a version such as 3.6.14"));
         }
         return chosen(EtcdReleases.of(etcdSource).forK3s(version), "--etcd VERSION");
     }
@@ -181,7 +193,9 @@ final class ArtifactsExportCommand implements Callable<Integer> {
         return switch (choice) {
             case Chosen<V> chosen -> chosen.version();
             case NotChosen<V> not ->
-                    throw failed("which version is not known: " + not.why(), "say it: " + option);
+                    throw failed(
+                            "cannot choose a version: " + not.why(),
+                            "specify the version with " + option);
         };
     }
 
@@ -199,19 +213,21 @@ final class ArtifactsExportCommand implements Callable<Integer> {
             String[] parts = system.split("=", 2);
             if (!OsRelease.KNOWN.contains(parts[0])) {
                 throw usage(
-                        "\"" + parts[0] + "\" is not an OS release that hosts may have",
-                        "they are " + new TreeSet<>(OsRelease.KNOWN));
+                        "\"" + parts[0] + "\" is not a supported OS release",
+                        "use one of " + String.join(", ", new TreeSet<>(OsRelease.KNOWN)));
             }
             if (parts.length == 1 && !own.equals(Optional.of(parts[0]))) {
                 throw usage(
-                        "this machine's own apt sources are not those of " + parts[0],
-                        "--os %s=FILE, an apt sources file (deb822, .sources) that serves it"
+                        "this machine has no apt sources for " + parts[0],
+                        "use --os %s=FILE, where FILE is an apt sources file (deb822, .sources) for that release"
                                 .formatted(parts[0]));
             }
             var sources =
                     parts.length == 1 ? Optional.<Path>empty() : Optional.of(Path.of(parts[1]));
             if (sources.isPresent() && !Files.isRegularFile(sources.get())) {
-                throw usage("there is no file " + sources.get(), "--os RELEASE=FILE");
+                throw usage(
+                        sources.get() + " does not exist or is not a file",
+                        "check the path in --os RELEASE=FILE");
             }
             wanted.put(parts[0], sources);
         }

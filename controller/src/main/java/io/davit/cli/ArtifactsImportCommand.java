@@ -24,10 +24,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Takes a bundle of davit artifacts export. Everything in it is checked before anything"
-                    + " is kept; the controller then asks nobody else for what was in it.",
-            "Whoever made the bundle decides what runs as root on every host: compare its SHA-256"
-                    + " with the one that davit artifacts export printed."
+            "Import an air-gap bundle into the controller.",
+            "Create the bundle with davit artifacts export. The controller verifies the whole"
+                    + " bundle before it stores any file, and then does not download those files.",
+            "The bundle's contents run as root on every host. Compare its SHA-256 with the one that"
+                    + " davit artifacts export printed."
         },
         footerHeading = "%nExamples:%n",
         footer = "  davit artifacts import davit-bundle-2026-11-29.tar")
@@ -41,7 +42,9 @@ final class ArtifactsImportCommand implements Callable<Integer> {
     @Option(
             names = "--sha256",
             paramLabel = "SHA256",
-            description = "What the export printed (default: it is shown, and asked for).")
+            description =
+                    "The SHA-256 that davit artifacts export printed (default: show the SHA-256 and"
+                            + " ask for confirmation).")
     private String sha256 = "";
 
     @Mixin private OutputOptions output = new OutputOptions();
@@ -52,7 +55,7 @@ final class ArtifactsImportCommand implements Callable<Integer> {
             throw new CliException(
                     ExitCode.USAGE,
                     "cannot import: the SHA-256 is not 64 lower-case hex digits",
-                    "davit artifacts export prints it");
+                    "use the SHA-256 that davit artifacts export printed");
         }
         try {
             String actual = Digests.sha256Hex(file);
@@ -61,8 +64,10 @@ final class ArtifactsImportCommand implements Callable<Integer> {
             } else if (!actual.equals(sha256)) {
                 throw new CliException(
                         ExitCode.FAILED,
-                        "cannot import %s: its SHA-256 is %s".formatted(file, actual),
-                        "it is another bundle, or was damaged on its way; copy it again");
+                        "cannot import %s: its SHA-256 is %s, which does not match --sha256"
+                                .formatted(file, actual),
+                        "this is a different bundle, or it was corrupted in transit; copy it"
+                                + " again");
             }
             ImportBundleResponse answer;
             try (Connection connection = Connection.usual()) {
@@ -72,9 +77,10 @@ final class ArtifactsImportCommand implements Callable<Integer> {
             out.show(
                     answer,
                     () -> {
-                        ArtifactsCommand.table(out, answer.getArtifactsList(), "nothing is in it");
+                        ArtifactsCommand.table(
+                                out, answer.getArtifactsList(), "the bundle is empty");
                         out.line(
-                                "imported the bundle of %s (Davit %s): %d of %d files are new"
+                                "imported the bundle created on %s (Davit %s): %d of %d files are new"
                                         .formatted(
                                                 answer.getMadeOn(),
                                                 answer.getMadeBy(),
@@ -86,7 +92,8 @@ final class ArtifactsImportCommand implements Callable<Integer> {
             throw new CliException(
                     ExitCode.FAILED,
                     "cannot import %s: %s".formatted(file, FileErrors.of(e)),
-                    "davit artifacts export makes a bundle, where there is a network");
+                    "to create a bundle, run davit artifacts export on a machine with internet"
+                            + " access");
         }
     }
 
@@ -95,15 +102,16 @@ final class ArtifactsImportCommand implements Callable<Integer> {
         if (console == null || !console.isTerminal()) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "cannot import %s: nobody is here to compare its SHA-256".formatted(file),
-                    "give the one that davit artifacts export printed: --sha256 SHA256");
+                    "cannot import %s: there is no terminal to confirm its SHA-256".formatted(file),
+                    "add --sha256 SHA256 with the value that davit artifacts export printed");
         }
         String said =
                 console.readLine(
-                        "SHA-256 of %s:%n  %s%nIs this what davit artifacts export printed? [y/N] ",
+                        "SHA-256 of %s:%n  %s%nDoes this match the output of davit artifacts"
+                                + " export? [y/N] ",
                         file, actual);
         if (said == null || !said.strip().equalsIgnoreCase("y")) {
-            throw new CliException(ExitCode.FAILED, "not imported", "");
+            throw new CliException(ExitCode.FAILED, "the bundle was not imported", "");
         }
     }
 

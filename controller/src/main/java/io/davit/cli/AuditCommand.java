@@ -24,7 +24,10 @@ import picocli.CommandLine.Spec;
 /** Who changed what, and who was denied. */
 @Command(
         name = "audit",
-        description = "Shows, checks and exports the record of every change and denied call.",
+        description = {
+            "Show, verify and export the audit log.",
+            "The audit log records changes and denied calls."
+        },
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             AuditCommand.Tail.class,
@@ -37,7 +40,7 @@ final class AuditCommand extends CommandGroup {
 
     @Command(
             name = "tail",
-            description = "Lists the last rows, oldest first.",
+            description = "Show the most recent audit rows, oldest first.",
             footerHeading = "%nExamples:%n",
             footer = {"  davit audit tail", "  davit audit tail -n 200"})
     static final class Tail implements Callable<Integer> {
@@ -47,7 +50,7 @@ final class AuditCommand extends CommandGroup {
         @Option(
                 names = {"-n", "--lines"},
                 paramLabel = "COUNT",
-                description = "So many rows, 1,000 at most (default: ${DEFAULT-VALUE}).",
+                description = "The number of rows, at most 1,000 (default: ${DEFAULT-VALUE}).",
                 defaultValue = "20")
         private int lines = 20;
 
@@ -63,11 +66,14 @@ final class AuditCommand extends CommandGroup {
                     answer,
                     () ->
                             out.table(
-                                    List.of("ROW", "WHEN", "WHO", "FROM", "WHAT", "ON", "RESULT"),
+                                    List.of(
+                                            "ROW", "TIME", "ACTOR", "SOURCE", "ACTION", "TARGET",
+                                            "RESULT"),
                                     answer.getRowsList().stream().map(Tail::row).toList()));
             if (lines > MOST_ROWS && answer.getRowsCount() == MOST_ROWS) {
                 output.shortened(
-                        "only the newest 1,000 rows are shown; davit audit export writes all");
+                        "only the newest 1,000 rows are shown; run davit audit export to get all"
+                                + " rows");
             }
             return ExitCode.OK;
         }
@@ -86,9 +92,11 @@ final class AuditCommand extends CommandGroup {
 
     @Command(
             name = "verify",
-            description =
-                    "Checks that no row was changed, moved or taken out. With a checkpoint from the"
-                            + " controller's log also that the whole record is still the same.",
+            description = {
+                "Check that no audit row was changed, reordered or deleted.",
+                "With a checkpoint from the controller's journal, also detects that the audit log"
+                        + " was truncated or replaced."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  davit audit verify"})
     static final class Verify implements Callable<Integer> {
@@ -98,7 +106,7 @@ final class AuditCommand extends CommandGroup {
         @Option(
                 names = "--checkpoint",
                 paramLabel = "ROW:MAC",
-                description = "As the log has it.",
+                description = "A checkpoint, as printed in the controller's journal.",
                 defaultValue = "")
         private String checkpoint = "";
 
@@ -115,7 +123,7 @@ final class AuditCommand extends CommandGroup {
                     () ->
                             out.line(
                                     answer.getProblem().isEmpty()
-                                            ? "rows %d to %d are whole; checkpoint %d:%s"
+                                            ? "rows %d to %d are intact; checkpoint %d:%s"
                                                     .formatted(
                                                             answer.getFirst(),
                                                             answer.getLast(),
@@ -133,8 +141,9 @@ final class AuditCommand extends CommandGroup {
             if (!parts.matches()) {
                 throw new CliException(
                         ExitCode.USAGE,
-                        "cannot check against \"" + checkpoint + "\": it is no ROW:MAC",
-                        "journalctl -u davit | grep 'audit checkpoint' has them");
+                        "invalid checkpoint \"" + checkpoint + "\": expected ROW:MAC",
+                        "to list checkpoints, run journalctl -u davit | grep 'audit checkpoint' on"
+                                + " the controller machine");
             }
             return VerifyAuditRequest.newBuilder()
                     .setSequence(Long.parseLong(parts.group(1)))
@@ -145,9 +154,10 @@ final class AuditCommand extends CommandGroup {
 
     @Command(
             name = "export",
-            description =
-                    "Writes all rows that are kept, oldest first, each as one line of JSON: for an"
-                            + " archive, or for a system that watches over such records.",
+            description = {
+                "Export the audit log as JSON lines.",
+                "Writes all retained rows, oldest first, for an archive or a SIEM."
+            },
             footerHeading = "%nExamples:%n",
             footer = {
                 "  davit audit export > audit.jsonl",
@@ -158,7 +168,7 @@ final class AuditCommand extends CommandGroup {
         @Option(
                 names = "--after",
                 paramLabel = "ROW",
-                description = "Only rows behind this one.",
+                description = "Export only the rows after this row number.",
                 defaultValue = "0")
         private long after;
 
@@ -180,8 +190,8 @@ final class AuditCommand extends CommandGroup {
             if (out.checkError()) {
                 throw new CliException(
                         ExitCode.FAILED,
-                        "cannot write all rows: the output took no more",
-                        "look at the room on its disk, then export again");
+                        "cannot export all rows: writing to standard output failed",
+                        "check the free space on the target disk, then export again");
             }
             return ExitCode.OK;
         }

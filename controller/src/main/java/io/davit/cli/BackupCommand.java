@@ -26,16 +26,18 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "backup",
         description = {
-            "Writes what this controller cannot make again into one encrypted file, as root on its"
-                    + " host, whether davit serve runs or not.",
-            "Keep the file on another machine, and its passphrase apart from it: together they are"
-                    + " every key of every cluster."
+            "Back up the controller's state and keys.",
+            "Writes one encrypted file. Run this as root on the controller machine; the controller"
+                    + " can be running or stopped. To back up a cluster's data, use davit etcd"
+                    + " snapshot.",
+            "Keep the file on another machine, and store the passphrase separately. Together they"
+                    + " give access to every key of every cluster."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  sudo davit backup /root/davit-2026-11-23.backup",
             "  sudo davit backup FILE --passphrase-file /root/passphrase",
-            "  gpg --decrypt FILE | tar tv     # a look into it, without davit"
+            "  gpg --decrypt FILE | tar tv     # list the contents without Davit"
         })
 final class BackupCommand implements Callable<Integer> {
 
@@ -73,30 +75,30 @@ final class BackupCommand implements Callable<Integer> {
                             Clock.systemUTC());
             Output out = new Output(command.commandLine().getOut(), Output.Format.text);
             out.line("wrote backup " + file + " as of " + taken.at() + ", epoch " + taken.epoch());
-            out.line("root pin " + taken.rootPin());
-            out.line("not in it: the held artifacts; they are fetched again when they are needed");
+            out.line("CA root pin " + taken.rootPin());
+            out.line("not included: cached artifacts, which are downloaded again when needed");
             if (taken.snapshots() > 0) {
                 out.line(
-                        "not in it: the files of %d snapshots of etcd; davit etcd export writes one into a file"
+                        "not included: %d etcd snapshots; save them with davit etcd export"
                                 .formatted(taken.snapshots()));
             }
             return ExitCode.OK;
         } catch (NoSuchFileException e) {
             throw new CliException(
                     ExitCode.FAILED,
-                    "cannot back up: there is no " + e.getFile(),
-                    "run this on the controller's host, or name its configuration with --config"
+                    "cannot back up: " + e.getFile() + " does not exist",
+                    "run this on the controller machine, or specify the configuration with --config"
                             + " FILE");
         } catch (AccessDeniedException e) {
             throw new CliException(
                     ExitCode.FAILED,
-                    "cannot back up: " + e.getFile() + " may not be read",
-                    "run this as root on the controller's host");
+                    "cannot back up: permission denied for " + e.getFile(),
+                    "run this as root on the controller machine");
         } catch (BadConfigException | IOException | StoreException e) {
             throw new CliException(
                     ExitCode.FAILED,
                     String.valueOf(e.getMessage()),
-                    "davit doctor controller looks for what is in the way");
+                    "run davit doctor controller to find the cause");
         }
     }
 }

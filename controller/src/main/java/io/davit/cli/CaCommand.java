@@ -16,9 +16,11 @@ import picocli.CommandLine.Option;
 /** Davit's own certificate authorities: without a subcommand, how they stand. */
 @Command(
         name = "ca",
-        description =
-                "Shows and replaces Davit's own certificate authorities, by which controller, hosts"
-                        + " and operators know each other. Clusters have their own.",
+        description = {
+            "Show and rotate Davit's certificate authorities.",
+            "The controller, agents and operators use these CAs to authenticate each other. Each"
+                    + " cluster has separate CAs."
+        },
         subcommands = {CaCommand.Rotate.class, CaCommand.Back.class, CaCommand.Finish.class},
         footerHeading = "%nExamples:%n",
         footer = {"  davit ca", "  davit ca rotate"})
@@ -41,34 +43,34 @@ final class CaCommand implements Callable<Integer> {
     }
 
     private static void show(Output out, AuthoritiesStatus answer) {
-        out.line("root %s signs".formatted(described(answer.getSigning())));
+        out.line("root CA %s signs new certificates".formatted(described(answer.getSigning())));
         if (answer.hasBeside()) {
             out.line(
-                    "root %s is trusted as well, since a rotation began %s"
+                    "root CA %s is also trusted; the rotation started %s"
                             .formatted(
                                     described(answer.getBeside()),
                                     Times.relative(answer.getSince(), Instant.now())));
         }
         if (answer.getWaitingCount() == 0) {
-            out.line("all %d hosts and operators know them".formatted(answer.getFollowed()));
+            out.line("all %d hosts and operators are up to date".formatted(answer.getFollowed()));
         } else {
             out.line(
-                    "%d hosts and operators know them; not yet, or no more after the end of the rotation:"
+                    "%d hosts and operators are up to date; these are not, and would lose access if the rotation finished now:"
                             .formatted(answer.getFollowed()));
             answer.getWaitingList().forEach(who -> out.line("  " + who));
         }
         if (answer.hasBeside()) {
             out.line(
                     answer.getWaitingCount() == 0
-                            ? "  → give Prometheus the roots (davit monitoring ca); then davit ca"
-                                    + " finish ends the trust in the other one"
-                            : "  → davit ca again, until nobody waits; davit ca back has the other"
-                                    + " one sign again");
+                            ? "  → give Prometheus the root CAs (davit monitoring ca), then run"
+                                    + " davit ca finish to stop trusting the other CA"
+                            : "  → run davit ca again until all are up to date, or run davit ca"
+                                    + " rollback to sign with the other CA again");
         }
     }
 
     private static String described(RootAuthority root) {
-        return "%s… (ends %s)"
+        return "%s… (expires %s)"
                 .formatted(
                         root.getPin().substring(0, Math.min(12, root.getPin().length())),
                         Times.relative(root.getNotAfter(), Instant.now()));
@@ -77,11 +79,12 @@ final class CaCommand implements Callable<Integer> {
     @Command(
             name = "rotate",
             description = {
-                "Makes other authorities, which sign from then on. The ones before are trusted as"
-                        + " well until davit ca finish.",
-                "Hosts that are connected get new certificates within seconds, others when they"
-                        + " come, operators at their next command. No connection ends for it, and"
-                        + " no cluster notices."
+                "Start a rotation to new certificate authorities.",
+                "The new CAs sign all new certificates. The old CAs stay trusted until you run"
+                        + " davit ca finish.",
+                "Connected hosts get new certificates within seconds, offline hosts when they"
+                    + " reconnect, and operators with their next command. No connection is closed,"
+                    + " and clusters are not affected."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit ca rotate"})
@@ -97,9 +100,11 @@ final class CaCommand implements Callable<Integer> {
 
     @Command(
             name = "back",
-            description =
-                    "During a rotation: has the authorities before sign again. Both are trusted"
-                            + " until davit ca finish.",
+            description = {
+                "Roll back a CA rotation that is in progress.",
+                "The previous CAs sign certificates again. Both sets stay trusted until you run"
+                        + " davit ca finish. Alias: davit ca rollback."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  davit ca back"})
     static final class Back implements Callable<Integer> {
@@ -114,9 +119,11 @@ final class CaCommand implements Callable<Integer> {
 
     @Command(
             name = "finish",
-            description =
-                    "Ends a rotation: only the authorities that sign are trusted, the keys of the"
-                            + " others are destroyed. Refused while somebody needs them.",
+            description = {
+                "Finish a CA rotation.",
+                "Only the signing CAs stay trusted, and the keys of the other CAs are destroyed."
+                        + " Refused while a host or an operator still needs the other CAs."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  davit ca finish", "  davit ca finish --yes"})
     static final class Finish implements Callable<Integer> {
@@ -124,8 +131,9 @@ final class CaCommand implements Callable<Integer> {
         @Option(
                 names = "--yes",
                 description =
-                        "Cuts off whoever has not followed: hosts come back by davit token create"
-                                + " --for HOST, operators by davit operators add.")
+                        "Finish even if hosts or operators lose access. Restore a host's access"
+                            + " with davit token create --for HOST, and an operator's with davit"
+                            + " operators add.")
         private boolean yes;
 
         @Mixin private OutputOptions output = new OutputOptions();

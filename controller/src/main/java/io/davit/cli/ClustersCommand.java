@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 /** Clusters: without a subcommand, their list. */
 @Command(
         name = "clusters",
-        description = "Lists clusters; takes one down.",
+        description = "List and remove clusters.",
         subcommands = {ClustersCommand.ListClusters.class, ClustersCommand.Remove.class},
         footerHeading = "%nExamples:%n",
         footer = {"  davit clusters", "  davit clusters -o json"})
@@ -42,7 +42,7 @@ final class ClustersCommand implements Callable<Integer> {
 
     private static void table(Output out, ListClustersResponse answer) {
         if (answer.getClustersCount() == 0) {
-            out.line("no clusters yet; make one with davit apply");
+            out.line("no clusters yet; create one with davit apply -f FILE");
             return;
         }
         var rows = new ArrayList<List<String>>();
@@ -63,7 +63,7 @@ final class ClustersCommand implements Callable<Integer> {
 
     @Command(
             name = "list",
-            description = "Lists clusters.",
+            description = "List all clusters.",
             footerHeading = "%nExamples:%n",
             footer = {"  davit clusters list"})
     static final class ListClusters implements Callable<Integer> {
@@ -78,9 +78,11 @@ final class ClustersCommand implements Callable<Integer> {
 
     @Command(
             name = "remove",
-            description =
-                    "Takes a cluster down: all its services end, its hosts return to unassigned."
-                            + " There is no drain and no way back.",
+            description = {
+                "Remove a cluster.",
+                "Stops all its services and makes its hosts unassigned. Nodes are not drained, and"
+                        + " the removal cannot be undone."
+            },
             footerHeading = "%nExamples:%n",
             footer = {
                 "  davit clusters remove test --destroy-data",
@@ -97,15 +99,14 @@ final class ClustersCommand implements Callable<Integer> {
         @Option(
                 names = "--yes-remove",
                 paramLabel = "NAME",
-                description = "The cluster's name once more, instead of typing it when asked.")
+                description = "Confirm without a prompt. The value must repeat the cluster's name.")
         private String approved = "";
 
         @Option(
                 names = "--unreachable",
                 paramLabel = "HOST",
                 description =
-                        "Give this host up: it is away and never comes back. May be given more than"
-                                + " once.")
+                        "Force-remove this offline host, which must never return. Can be repeated.")
         private List<String> unreachable = new ArrayList<>();
 
         @Mixin private OutputOptions output = new OutputOptions();
@@ -117,16 +118,16 @@ final class ClustersCommand implements Callable<Integer> {
             @Option(
                     names = "--keep-data",
                     description =
-                            "Leave etcd's and k3s' data on the disks, and keep the cluster's keys"
-                                    + " and tokens, sealed, at the controller.")
+                            "Keep the etcd and K3s data on the hosts, and keep the cluster's keys"
+                                    + " and tokens, encrypted, on the controller.")
             private boolean keep;
 
             @Option(
                     names = "--destroy-data",
                     description =
-                            "Erase etcd's and k3s' data on the disks, including local"
-                                    + " PersistentVolumes, and the cluster's keys, tokens and etcd"
-                                    + " snapshots at the controller.")
+                            "Erase the etcd and K3s data on the hosts, including local"
+                                + " PersistentVolumes. Also delete the cluster's keys, tokens and"
+                                + " etcd snapshots from the controller.")
             private boolean destroy;
         }
 
@@ -141,8 +142,9 @@ final class ClustersCommand implements Callable<Integer> {
             if (!approved.isEmpty() && !approved.equals(name)) {
                 throw new CliException(
                         ExitCode.USAGE,
-                        "cannot remove cluster %s: --yes-remove names %s".formatted(name, approved),
-                        "give the same name twice");
+                        "cannot remove cluster %s: the confirmation names a different cluster, %s"
+                                .formatted(name, approved),
+                        "repeat the cluster's name: --yes-remove " + name);
             }
             var request =
                     RemoveClusterRequest.newBuilder()

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 /** Makes the shell know the commands. */
 @Command(
         name = "completion",
-        description = "Prints a script by which a shell completes davit's commands and options.",
+        description = "Print a shell completion script.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  davit completion bash > /etc/bash_completion.d/davit",

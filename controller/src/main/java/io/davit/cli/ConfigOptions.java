@@ -11,7 +11,7 @@ final class ConfigOptions {
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "/etc/davit/controller.yaml",
-            description = "The controller's configuration (default: ${DEFAULT-VALUE}).")
+            description = "The controller's configuration file (default: ${DEFAULT-VALUE}).")
     private Path file = ControllerConfig.DEFAULT_FILE;
 
     Path file() {

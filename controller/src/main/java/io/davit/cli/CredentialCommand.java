@@ -26,8 +26,10 @@ import picocli.CommandLine.Spec;
 /** An operator's own credential, whose key never leaves their machine. */
 @Command(
         name = "credential",
-        description =
-                "Makes your credential together with an admin: your key stays on this machine.",
+        description = {
+            "Request and install your credential.",
+            "An admin signs your request. Your private key stays on this machine."
+        },
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {CredentialCommand.Request.class, CredentialCommand.Accept.class},
         footerHeading = "%nExamples:%n",
@@ -38,9 +40,11 @@ final class CredentialCommand extends CommandGroup {
 
     @Command(
             name = "request",
-            description =
-                    "Makes a key and prints a request for it, which is no secret: an admin answers"
-                            + " it by davit operators add.",
+            description = {
+                "Create a key and print a signing request.",
+                "Send the request to an admin, who signs it with davit operators add. The request"
+                        + " is not secret."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  davit credential request > bob.request"})
     static final class Request implements Callable<Integer> {
@@ -70,16 +74,19 @@ final class CredentialCommand extends CommandGroup {
 
     @Command(
             name = "accept",
-            description =
-                    "Takes what an admin answered as your credential, in place of one that is"
-                            + " there.",
+            description = {
+                "Install the certificate that an admin signed.",
+                "Replaces an existing credential in the same directory."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  davit credential accept bob.crt"})
     static final class Accept implements Callable<Integer> {
 
         private static final Pattern ADDRESS = Pattern.compile("(?m)^address (\\S+:\\d+)$");
 
-        @Parameters(paramLabel = "FILE", description = "What davit operators add printed.")
+        @Parameters(
+                paramLabel = "FILE",
+                description = "A file with the output of davit operators add.")
         private Path file = Path.of("");
 
         @Spec private CommandSpec command = CommandSpec.create();
@@ -95,7 +102,7 @@ final class CredentialCommand extends CommandGroup {
                 throw cannotWrite(folder, e);
             }
             new Output(command.commandLine().getOut(), Output.Format.text)
-                    .line("credential in " + folder + "; try davit status");
+                    .line("the credential is in " + folder + "; test it with davit status");
             return ExitCode.OK;
         }
 
@@ -105,14 +112,16 @@ final class CredentialCommand extends CommandGroup {
                 var address = ADDRESS.matcher(text);
                 List<X509Certificate> all = Pem.certificates(text);
                 if (!address.find() || all.size() < 3) {
-                    throw new IllegalArgumentException("it is not what davit operators add prints");
+                    throw new IllegalArgumentException(
+                            "the file is not the output of davit operators add");
                 }
                 return requested(folder, all, address.group(1));
             } catch (IOException | IllegalArgumentException e) {
                 throw new CliException(
                         ExitCode.USAGE,
                         "cannot accept " + file + ": " + e.getMessage(),
-                        "ask for it again: davit operators add");
+                        "create a request with davit credential request, and ask an admin to sign"
+                                + " it with davit operators add");
             }
         }
 
@@ -123,12 +132,11 @@ final class CredentialCommand extends CommandGroup {
             try {
                 key = Secret.of(Files.readAllBytes(folder.resolve(REQUESTED)));
             } catch (NoSuchFileException e) {
-                throw new IllegalArgumentException(
-                        "there is no request of this machine that waits for an answer", e);
+                throw new IllegalArgumentException("there is no pending request in " + folder, e);
             }
             if (!Keys.isPair(Pem.ecPrivateKey(key), all.getFirst().getPublicKey())) {
                 throw new IllegalArgumentException(
-                        "it answers another request than the last one of this machine");
+                        "the certificate does not match the latest request from this machine");
             }
             return new Credential(
                     key,
@@ -142,6 +150,6 @@ final class CredentialCommand extends CommandGroup {
         return new CliException(
                 ExitCode.FAILED,
                 "cannot write credential " + folder + ": " + e.getMessage(),
-                "see whose the folder is");
+                "check the owner and the permissions of the directory");
     }
 }

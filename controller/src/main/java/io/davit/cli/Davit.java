@@ -16,16 +16,16 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 @Command(
         name = "davit",
         mixinStandardHelpOptions = false,
-        description = "Builds and keeps highly available K3s clusters on machines you have.",
+        description = "Build and operate highly available K3s clusters on your own machines.",
         synopsisSubcommandLabel = "COMMAND",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:nothing to do, or done",
-            "1:a defect of the davit command itself",
-            "2:of davit plan: there are changes to be made",
+            "0:success, or nothing to do",
+            "1:internal error in the davit command",
+            "2:the plan has changes (davit plan)",
             "3:refused, failed or incomplete",
-            "64:the command line is wrong",
-            "69:the controller cannot be reached"
+            "64:invalid command line",
+            "69:the controller is unreachable"
         },
         footerHeading = "%nFirst steps:%n",
         footer = {
@@ -92,7 +92,7 @@ public final class Davit {
                 .addOption(
                         CommandLine.Model.OptionSpec.builder("-h", "--help")
                                 .usageHelp(true)
-                                .description("Shows this help.")
+                                .description("Show this help.")
                                 .build());
         line.getSubcommands().values().stream()
                 .filter(subcommand -> !(subcommand.getCommand() instanceof HelpCommand))
@@ -129,8 +129,8 @@ public final class Davit {
             failure.printStackTrace(command.getErr());
             command.getErr()
                     .println(
-                            "  → please report it with these lines and what davit version --client"
-                                    + " says");
+                            "  → please report this bug, with these lines and the output of davit"
+                                    + " --version");
             return ExitCode.DEFECT;
         };
     }

@@ -10,19 +10,19 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "doctor",
         description = {
-            "Looks for what keeps davit from working on this machine, and says what to do: the"
-                    + " credential and its certificate, the controller by name and TLS, clocks,"
-                    + " versions. Changes nothing.",
-            "On the controller's host: davit doctor controller. On a machine that is to be a host:"
-                    + " davit-agent doctor."
+            "Check this machine's access to the controller.",
+            "Checks the credential and its certificate, DNS, TLS, the clocks and the versions, and"
+                    + " suggests fixes. Changes nothing.",
+            "To check the controller machine, run davit doctor controller. To check a host, run"
+                    + " davit-agent doctor on that host."
         },
         subcommands = DoctorCommand.OfController.class,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:nothing failed; there may be warnings",
-            "1:a defect of the davit command itself",
-            "3:something failed",
-            "64:the command line is wrong"
+            "0:no check failed; there may be warnings",
+            "1:internal error in the davit command",
+            "3:a check failed",
+            "64:invalid command line"
         },
         footerHeading = "%nExamples:%n",
         footer = {"  davit doctor", "  davit doctor -o json", "  sudo davit doctor controller"})
@@ -39,16 +39,18 @@ final class DoctorCommand implements Callable<Integer> {
 
     @Command(
             name = "controller",
-            description =
-                    "Looks at this machine as the controller's host, as root, before or after davit"
-                            + " init: OS, systemd, memory, disk and its file system, clock, names,"
-                            + " ports, configuration, service. Changes nothing.",
+            description = {
+                "Check that this machine can run the controller.",
+                "Checks the OS, systemd, memory, disk, file system, clock, DNS names, ports,"
+                    + " configuration and service. Run this as root, before or after davit init."
+                    + " Changes nothing."
+            },
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
-                "0:nothing failed; there may be warnings",
-                "1:a defect of the davit command itself",
-                "3:something failed",
-                "64:the command line is wrong"
+                "0:no check failed; there may be warnings",
+                "1:internal error in the davit command",
+                "3:a check failed",
+                "64:invalid command line"
             },
             footerHeading = "%nExamples:%n",
             footer = {"  sudo davit doctor controller"})

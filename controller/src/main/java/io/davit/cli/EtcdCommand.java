@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
 /** What is done to clusters' etcd by itself. */
 @Command(
         name = "etcd",
-        description = "Snapshots of clusters' etcd, and the way back to one.",
+        description = "Take and restore snapshots of a cluster's data.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             EtcdCommand.Take.class,
@@ -60,12 +60,14 @@ final class EtcdCommand {
 
     /** "held, copied, tried 3h ago" */
     private static String state(Snapshot snapshot, Instant now) {
-        String held = snapshot.getMissing() ? "missing" : "held";
-        String copied = snapshot.getCopied() ? ", copied" : "";
+        String held = snapshot.getMissing() ? "missing" : "stored";
+        String copied = snapshot.getCopied() ? ", copied off-site" : "";
         String tried =
                 !snapshot.hasTriedAt()
                         ? ""
-                        : (snapshot.getTrialProblem().isEmpty() ? ", tried " : ", trial failed ")
+                        : (snapshot.getTrialProblem().isEmpty()
+                                        ? ", restore tested "
+                                        : ", restore test failed ")
                                 + Times.relative(snapshot.getTriedAt(), now);
         return held + copied + tried;
     }
@@ -126,9 +128,7 @@ final class EtcdCommand {
             ControllerConfig read = read();
             if (Files.exists(file)) {
                 throw new CliException(
-                        ExitCode.FAILED,
-                        "cannot write " + file + ": it exists, and none is ever overwritten",
-                        "");
+                        ExitCode.FAILED, "cannot write " + file + ": the file already exists", "");
             }
             if (!Files.isReadable(read.keyFile())) {
                 throw onTheController("cannot read " + read.keyFile());
@@ -139,8 +139,8 @@ final class EtcdCommand {
             return new CliException(
                     ExitCode.FAILED,
                     what,
-                    "a snapshot leaves the controller only as a file that root writes on its"
-                            + " host: run this there, as root");
+                    "only root on the controller machine can export a snapshot; run this command"
+                            + " there as root");
         }
 
         private ControllerConfig read() {
@@ -167,9 +167,9 @@ final class EtcdCommand {
                                 Clock.systemUTC());
                 if (!out.json()) {
                     out.line(
-                            "wrote snapshot %s of cluster %s, its tokens and its CAs to %s"
+                            "wrote snapshot %s of cluster %s, with the cluster's tokens and CAs, to %s"
                                     .formatted(exported.name(), exported.cluster(), file));
-                    out.line("open it: gpg --decrypt FILE | tar x");
+                    out.line("to extract it without Davit, run: gpg --decrypt FILE | tar x");
                 }
             } catch (AccessDeniedException e) {
                 throw onTheController("cannot read " + e.getFile());
@@ -182,10 +182,11 @@ final class EtcdCommand {
     @Command(
             name = "snapshot",
             description = {
-                "Takes a snapshot of a cluster's etcd from a healthy member. The controller holds"
-                        + " it, sealed.",
-                "With --out, as root on the controller's host, it is also written into a file with"
-                        + " all that is needed to restore it."
+                "Take an etcd snapshot of a cluster.",
+                "The snapshot is taken from a healthy etcd member and stored, encrypted, on the"
+                        + " controller.",
+                "With --out, the snapshot is also written to a file, with everything that a restore"
+                        + " needs. This requires root on the controller machine."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -218,8 +219,8 @@ final class EtcdCommand {
             if (target.isPresent() && start.detaches()) {
                 throw new CliException(
                         ExitCode.USAGE,
-                        "cannot write a file of a snapshot that is not waited for",
-                        "leave out --detach, or export it later: davit etcd export");
+                        "cannot combine --out with --detach",
+                        "omit --detach, or export the snapshot later with davit etcd export");
             }
             target.ifPresent(exporting::check);
             Output out = output.out();
@@ -264,8 +265,11 @@ final class EtcdCommand {
                             .orElseThrow(() ->
                                     new CliException(
                                             ExitCode.FAILED,
-                                            "snapshot " + name + " is not held any more",
-                                            "see davit etcd snapshots " + cluster));
+                                            "snapshot "
+                                                    + name
+                                                    + " is no longer stored on the controller",
+                                            "list the snapshots with davit etcd snapshots "
+                                                    + cluster));
             out.show(held, () -> tell(held, out));
         }
 
@@ -276,13 +280,13 @@ final class EtcdCommand {
             out.line("keys      " + Long.toUnsignedString(held.getTotalKeys()));
             out.line("size      %d bytes".formatted(held.getSizeBytes()));
             out.line("sha256    " + held.getSha256());
-            out.line("held at   " + held.getPath() + ", sealed, on the controller's host");
+            out.line("stored in " + held.getPath() + " on the controller machine, encrypted");
         }
     }
 
     @Command(
             name = "snapshots",
-            description = "Lists the snapshots that the controller holds; removes one.",
+            description = "List and remove the snapshots on the controller.",
             subcommands = {Remove.class},
             footerHeading = "%nExamples:%n",
             footer = {"  davit etcd snapshots", "  davit etcd snapshots prod -o json"})
@@ -291,7 +295,7 @@ final class EtcdCommand {
         @Parameters(
                 arity = "0..1",
                 paramLabel = "CLUSTER",
-                description = "Only those of this cluster.")
+                description = "List only the snapshots of this cluster.")
         private String cluster = "";
 
         @Mixin private OutputOptions output = new OutputOptions();
@@ -322,12 +326,12 @@ final class EtcdCommand {
 
     @Command(
             name = "remove",
-            description = "Removes a snapshot for good.",
+            description = "Delete a snapshot permanently.",
             footerHeading = "%nExamples:%n",
             footer = "  davit etcd snapshots remove 20261123-160501-k7qm")
     static final class Remove implements Callable<Integer> {
 
-        @Parameters(paramLabel = "SNAPSHOT", description = "Its name.")
+        @Parameters(paramLabel = "SNAPSHOT", description = "The snapshot's name.")
         private String name = "";
 
         @Mixin private OutputOptions output = new OutputOptions();
@@ -358,22 +362,23 @@ final class EtcdCommand {
     @Command(
             name = "export",
             description = {
-                "Writes a held snapshot with the cluster's tokens and CAs into one encrypted file,"
-                        + " as root on the controller's host, whether davit serve runs or not.",
-                "Keep the file on another machine, and its passphrase apart from it: together they"
-                        + " are everything that the cluster keeps secret."
+                "Export a snapshot to an encrypted file.",
+                "The file also contains the cluster's tokens and CAs. Run this as root on the"
+                        + " controller machine; the controller can be running or stopped.",
+                "Keep the file on another machine, and store the passphrase separately. Together"
+                        + " they give access to all of the cluster's secrets."
             },
             footerHeading = "%nExamples:%n",
             footer = {
                 "  davit etcd export 20261123-160501-k7qm /root/prod.snapshot",
-                "  gpg --decrypt /root/prod.snapshot | tar x     # opens it without Davit"
+                "  gpg --decrypt /root/prod.snapshot | tar x     # extract it without Davit"
             })
     static final class Export implements Callable<Integer> {
 
         @Parameters(
                 index = "0",
                 paramLabel = "SNAPSHOT",
-                description = "Its name; davit etcd snapshots lists them.")
+                description = "The snapshot's name, from davit etcd snapshots.")
         private String name = "";
 
         @Parameters(

@@ -36,19 +36,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Has the controller hold a snapshot again that was exported, or copied to the second"
-                    + " place, as root on its host. davit etcd restore then takes the cluster back"
-                    + " to it.",
-            "A controller that does not know the cluster gets its keys and tokens from the file:"
-                    + " davit apply makes the cluster with them, on new machines, and then comes"
-                    + " the restore."
+            "Import an exported snapshot or an off-site copy.",
+            "Run this as root on the controller machine. Then restore the snapshot with davit etcd"
+                    + " restore.",
+            "If the controller does not know the cluster, it takes the cluster's keys and tokens"
+                    + " from the file. Create the cluster on new machines with davit apply, then"
+                    + " restore the snapshot."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  davit etcd import /mnt/copies/prod-20261123-160501-k7qm.snapshot",
             "  davit etcd import s3://backup/davit/prod-20261123-160501-k7qm.snapshot",
-            "  davit etcd import prod.snapshot --spec prod.yaml     # and the cluster's file of"
-                    + " then"
+            "  davit etcd import prod.snapshot --spec prod.yaml     # also extract the spec"
         })
 final class EtcdImportCommand implements Callable<Integer> {
 
@@ -57,16 +56,16 @@ final class EtcdImportCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
             description =
-                    "The encrypted file; s3://BUCKET/… where the controller keeps copies in that"
-                            + " bucket.")
+                    "The encrypted file, or s3://BUCKET/KEY in the bucket that the controller uses"
+                            + " for off-site copies.")
     private String file = "";
 
     @Option(
             names = "--spec",
             paramLabel = "FILE",
             description =
-                    "Write the cluster's file there, as it was when the snapshot was taken; it must"
-                            + " not exist.")
+                    "Write the cluster's spec from the time of the snapshot to this file, which"
+                            + " must not exist.")
     private Optional<Path> spec = Optional.empty();
 
     @Mixin private ConfigOptions config = new ConfigOptions();
@@ -79,9 +78,7 @@ final class EtcdImportCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         if (spec.isPresent() && Files.exists(spec.get())) {
             throw new CliException(
-                    ExitCode.USAGE,
-                    "cannot write " + spec.get() + ": it exists, and none is ever overwritten",
-                    "");
+                    ExitCode.USAGE, "cannot write " + spec.get() + ": the file already exists", "");
         }
         var settings = settings();
         try (InputStream stored = open(settings);
@@ -105,7 +102,7 @@ final class EtcdImportCommand implements Callable<Integer> {
                     e instanceof IOException file
                             ? FileErrors.of(file)
                             : String.valueOf(e.getMessage()),
-                    "run this as root on the controller's host");
+                    "run this as root on the controller machine");
         }
     }
 
@@ -127,8 +124,9 @@ final class EtcdImportCommand implements Callable<Integer> {
         }
         throw new CliException(
                 ExitCode.USAGE,
-                "cannot import %s: the controller keeps no copies in such a bucket".formatted(file),
-                "name it in %s (snapshots.copies), or fetch the file with any S3 client"
+                "cannot import %s: this bucket is not configured for off-site copies"
+                        .formatted(file),
+                "set snapshots.copies in %s, or download the file with an S3 client"
                         .formatted(config.file()));
     }
 
@@ -137,16 +135,16 @@ final class EtcdImportCommand implements Callable<Integer> {
         out.line(
                 "%s snapshot %s of cluster %s, taken %s"
                         .formatted(
-                                answer.getWasHeld() ? "there already is" : "the controller holds",
+                                answer.getWasHeld() ? "the controller already has" : "imported",
                                 snapshot.getName(),
                                 snapshot.getCluster(),
                                 EtcdCommand.at(snapshot)));
         if (answer.getWithoutCluster()) {
             out.line(
-                    "there is no cluster %s yet; davit apply -f FILE makes it with the keys that it had"
+                    "cluster %s does not exist yet; run davit apply -f FILE to create it with its original keys"
                             .formatted(snapshot.getCluster()));
         }
-        out.line("its data: davit etcd restore " + snapshot.getName());
+        out.line("to restore the data, run davit etcd restore " + snapshot.getName());
     }
 
     private ImportSnapshotResponse send(Connection connection, InputStream stored)
@@ -164,7 +162,7 @@ final class EtcdImportCommand implements Callable<Integer> {
                     e.getStatus().asRuntimeException(e.getTrailers()), connection.address());
         } finally {
             // of a call that has ended well nothing is left to cancel
-            sending.call.cancel("not whole", null);
+            sending.call.cancel("the upload is incomplete", null);
         }
     }
 

@@ -17,10 +17,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description = {
-            "Takes a cluster back to a snapshot that the controller holds: all that was written to"
-                    + " its API since is lost, and the API is away meanwhile. Shows the plan and"
-                    + " asks first.",
-            "The machines may be the same, or others that have taken their places (--replace)."
+            "Restore a cluster's data from a snapshot.",
+            "All changes made through the Kubernetes API since the snapshot are lost, and the API"
+                + " is unavailable during the restore. Shows the plan and asks for confirmation.",
+            "You can restore onto the same machines, or onto replacements with --replace."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -29,36 +29,37 @@ import picocli.CommandLine.Parameters;
         })
 final class EtcdRestoreCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "SNAPSHOT", description = "Its name; davit etcd snapshots lists them.")
+    @Parameters(
+            paramLabel = "SNAPSHOT",
+            description = "The snapshot's name, from davit etcd snapshots.")
     private String name = "";
 
     @Option(
             names = "--replace",
             paramLabel = "HOST[=ADDRESS]",
             description =
-                    "The machine of this host is gone for good, and another one has its address, or"
-                            + " this one: it takes the place. May be given more than once.")
+                    "Replace this permanently lost host with the machine at the same address, or at"
+                            + " ADDRESS. Can be repeated.")
     private List<String> replace = new ArrayList<>();
 
     @Option(
             names = "--off",
             paramLabel = "HOST",
             description =
-                    "This server, or worker, is away, and its machine is switched off: restore"
-                            + " without it. May be given more than once.")
+                    "Restore without this offline server or worker. Its machine must be powered"
+                            + " off, not only disconnected. Can be repeated.")
     private List<String> off = new ArrayList<>();
 
     @Option(
             names = "--with-versions",
             description =
-                    "K3s and etcd go back, too, to the versions that they had when it was taken:"
-                            + " the way back from an upgrade.")
+                    "Also roll back K3s and etcd to their versions at the time of the snapshot. Use"
+                            + " this to undo an upgrade.")
     private boolean withVersions;
 
     @Option(
             names = "--yes",
-            description =
-                    "Do not ask. Needed where there is no terminal to type the cluster's name at.")
+            description = "Do not ask for confirmation. Required without a terminal.")
     private boolean yes;
 
     @Mixin private OutputOptions output = new OutputOptions();

@@ -15,9 +15,12 @@ import picocli.CommandLine.Option;
 /** What happened, oldest first. */
 @Command(
         name = "events",
-        description =
-                "Lists what happened: operations, what operators did, and, since the controller"
-                        + " started, hosts that came and went, probes that failed and mended.",
+        description = {
+            "List recent events.",
+            "Events include operations and the actions of operators. For the time since the"
+                + " controller started, they also include hosts that connected or disconnected, and"
+                + " health checks that failed or recovered."
+        },
         footerHeading = "%nExamples:%n",
         footer = {"  davit events --since 2h", "  davit events --cluster prod --since 7d"})
 final class EventsCommand implements Callable<Integer> {
@@ -28,14 +31,14 @@ final class EventsCommand implements Callable<Integer> {
     @Option(
             names = "--cluster",
             paramLabel = "CLUSTER",
-            description = "Only what is about it.",
+            description = "Show only the events of this cluster.",
             defaultValue = "")
     private String cluster = "";
 
     @Option(
             names = "--since",
             paramLabel = "LENGTH",
-            description = "How far back, for instance 30m or 7d (default: 24h).",
+            description = "How far back to list, such as 30m or 7d (default: 24h).",
             defaultValue = "24h")
     private String since = "24h";
 

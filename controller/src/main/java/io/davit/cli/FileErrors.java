@@ -11,8 +11,9 @@ final class FileErrors {
 
     static String of(IOException e) {
         return switch (e) {
-            case NoSuchFileException none -> "there is no " + none.getFile();
-            case AccessDeniedException denied -> denied.getFile() + " may not be read or written";
+            case NoSuchFileException none -> none.getFile() + " does not exist";
+            case AccessDeniedException denied ->
+                    denied.getFile() + " is not accessible: permission denied";
             default -> String.valueOf(e.getMessage());
         };
     }

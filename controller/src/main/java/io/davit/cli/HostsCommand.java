@@ -25,8 +25,7 @@ import picocli.CommandLine.Parameters;
 /** Hosts: without a subcommand, their list. */
 @Command(
         name = "hosts",
-        description =
-                "Lists hosts; approves, removes, reboots or evicts them; lets a fleet back in.",
+        description = "List, approve, reboot and remove hosts.",
         subcommands = {
             HostsCommand.ListHosts.class,
             HostsCommand.Approve.class,
@@ -56,7 +55,9 @@ final class HostsCommand implements Callable<Integer> {
 
     private static void table(Output out, ListHostsResponse answer) {
         if (answer.getHostsCount() == 0) {
-            out.line("no hosts yet; make a token with davit token create");
+            out.line(
+                    "no hosts yet; create a join token with davit token create, and install the"
+                            + " agent on each host");
             return;
         }
         var rows = new ArrayList<List<String>>();
@@ -67,7 +68,7 @@ final class HostsCommand implements Callable<Integer> {
                             host.getHostname(),
                             host.getAddress().isEmpty() ? "-" : host.getAddress(),
                             host.getState(),
-                            host.getConnected() ? "connected" : "away",
+                            host.getConnected() ? "connected" : "offline",
                             Times.relative(host.getLastSeen(), Instant.now()),
                             host.getNameInCluster().isEmpty()
                                     ? host.getCluster()
@@ -94,7 +95,7 @@ final class HostsCommand implements Callable<Integer> {
 
     @Command(
             name = "list",
-            description = "Lists hosts.",
+            description = "List the enrolled hosts.",
             footerHeading = "%nExamples:%n",
             footer = {"  davit hosts list"})
     static final class ListHosts implements Callable<Integer> {
@@ -109,12 +110,18 @@ final class HostsCommand implements Callable<Integer> {
 
     @Command(
             name = "approve",
-            description = "Accepts a host that waits. Compare its fingerprint words first.",
+            description = {
+                "Approve a pending host.",
+                "First compare its fingerprint words in davit hosts with the output of davit-agent"
+                        + " fingerprint on the host."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  davit hosts approve 3f9a01c2"})
     static final class Approve implements Callable<Integer> {
 
-        @Parameters(paramLabel = "HOST", description = "The host's id, or its first digits.")
+        @Parameters(
+                paramLabel = "HOST",
+                description = "The host's ID, or a prefix of at least 6 characters.")
         private String host = "";
 
         @Mixin private OutputOptions output = new OutputOptions();
@@ -142,9 +149,12 @@ final class HostsCommand implements Callable<Integer> {
 
     @Command(
             name = "remove",
-            description =
-                    "Ends what is known of a host that is in no cluster; takes members of a pool"
-                            + " out of their cluster.",
+            description = {
+                "Remove an unassigned host or members of a pool.",
+                "The controller forgets an unassigned host. Pool members are removed from their"
+                    + " cluster. To remove a host that the spec lists by name, delete it from the"
+                    + " spec and run davit apply."
+            },
             footerHeading = "%nExamples:%n",
             footer = {
                 "  davit hosts remove 3f9a01c2",
@@ -157,8 +167,8 @@ final class HostsCommand implements Callable<Integer> {
                 paramLabel = "HOST",
                 arity = "1..*",
                 description =
-                        "A host's id, or its first digits; or names of members of one cluster's"
-                                + " pools.")
+                        "The ID or ID prefix of one unassigned host, or the names of pool members"
+                                + " of one cluster.")
         private List<String> hosts = List.of();
 
         @Mixin private RemovalOptions removals = new RemovalOptions();
@@ -180,8 +190,9 @@ final class HostsCommand implements Callable<Integer> {
             if (hosts.size() > 1) {
                 throw new CliException(
                         ExitCode.USAGE,
-                        "cannot remove more than one host by its id",
-                        "once for each: davit hosts remove " + hosts.getFirst());
+                        "cannot remove more than one host by ID",
+                        "run the command once for each host: davit hosts remove "
+                                + hosts.getFirst());
             }
             return removeHost(hosts.getFirst());
         }
@@ -197,7 +208,7 @@ final class HostsCommand implements Callable<Integer> {
                     answer,
                     () ->
                             out.line(
-                                    "host %s (%s) is removed; its certificate is refused from now on"
+                                    "host %s (%s) is removed; the controller no longer accepts its certificate"
                                             .formatted(
                                                     answer.getHost().getHostId(),
                                                     answer.getHost().getHostname())));
@@ -214,12 +225,7 @@ final class HostsCommand implements Callable<Integer> {
                             .addAllUnreachable(removals.unreachable())
                             .build();
             return new ClusterChange(
-                            controller,
-                            output.out(),
-                            start,
-                            removals.yes(),
-                            "yes",
-                            "davit hosts remove with --yes")
+                            controller, output.out(), start, removals.yes(), "yes", "--yes")
                     .make((_, approved) ->
                             controller.ask(c ->
                                     c.clusters()
@@ -232,10 +238,12 @@ final class HostsCommand implements Callable<Integer> {
 
     @Command(
             name = "readmit",
-            description =
-                    "Lets hosts back in whose certificates ended more than 90 days ago, each in its"
-                        + " place: for a fleet that was switched off. Who was removed or evicted"
-                        + " stays out.",
+            description = {
+                "Readmit hosts whose certificates expired long ago.",
+                "Use this for hosts that were powered off until more than 90 days after their"
+                        + " certificates expired. Each host keeps its name and roles. Removed and"
+                        + " evicted hosts are not readmitted."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  davit hosts readmit", "  davit hosts readmit --for 12h"})
     static final class Readmit implements Callable<Integer> {
@@ -244,7 +252,9 @@ final class HostsCommand implements Callable<Integer> {
                 names = "--for",
                 paramLabel = "TIME",
                 defaultValue = "7d",
-                description = "How long they may: 12h, 7d (default: 7d, at most 30d).")
+                description =
+                        "How long the hosts are allowed to reconnect, such as 12h (default: 7d, at"
+                                + " most 30d).")
         private String lasting = "";
 
         @Mixin private OutputOptions output = new OutputOptions();
@@ -262,7 +272,7 @@ final class HostsCommand implements Callable<Integer> {
                     answer,
                     () ->
                             out.line(
-                                    "%d hosts have a certificate that ended; each comes back within minutes of being switched on, until %s"
+                                    "%d hosts have an expired certificate; each reconnects within minutes after it is powered on; this permission expires %s"
                                             .formatted(
                                                     answer.getEnded(),
                                                     Times.relative(
@@ -273,14 +283,19 @@ final class HostsCommand implements Callable<Integer> {
 
     @Command(
             name = "evict",
-            description =
-                    "Takes all rights from a machine at once, also from one that is in a cluster,"
-                            + " whatever it says: for one that is in wrong hands.",
+            description = {
+                "Revoke a compromised host's access to the controller.",
+                "Takes effect immediately and without the host's cooperation, even if the host is"
+                    + " in a cluster. Does not drain the node or evict Pods. Aliases: davit hosts"
+                    + " revoke, davit hosts ban."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  davit hosts evict 3f9a01c2"})
     static final class Evict implements Callable<Integer> {
 
-        @Parameters(paramLabel = "HOST", description = "The host's id, or its first digits.")
+        @Parameters(
+                paramLabel = "HOST",
+                description = "The host's ID, an ID prefix, or CLUSTER/NAME.")
         private String host = "";
 
         @Mixin private OutputOptions output = new OutputOptions();
@@ -298,21 +313,20 @@ final class HostsCommand implements Callable<Integer> {
         private static void show(Output out, EvictHostResponse answer) {
             Host host = answer.getHost();
             out.line(
-                    "host %s (%s) is evicted: its connections are closed, and it gets nothing more"
+                    "host %s (%s) is evicted: its connections are closed, and its access to the controller is revoked"
                             .formatted(host.getHostId(), host.getHostname()));
             if (!answer.getRevokedToken().isEmpty()) {
                 out.line(
-                        "token %s, by which it came, is revoked; machines that are to come by it need another"
+                        "token %s, which the host enrolled with, is revoked; create a new token for other machines"
                                 .formatted(answer.getRevokedToken()));
             }
             if (!host.getNameInCluster().isEmpty()) {
                 out.line(
-                        "%s of cluster %s still knows what its roles had, and keeps its place: the next apply of a file without it changes that, and davit plan says so"
+                        "%s is still in cluster %s and still has the credentials of its roles; remove it from the spec, then run davit plan and davit apply"
                                 .formatted(host.getNameInCluster(), host.getCluster()));
                 out.line(
-                        "a control-plane host also has the keys of k3s' own authorities, which"
-                                + " cannot be changed yet: by them anybody can be an admin of that"
-                                + " cluster");
+                        "a control-plane host also has the keys of the K3s CAs, which Davit cannot"
+                                + " rotate yet; these keys give admin access to the cluster");
             }
         }
     }

@@ -21,9 +21,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "reboot",
         description = {
-            "Has hosts of a cluster boot anew, one after another, while the cluster serves: each is"
-                    + " drained first, and well again before the next one boots. Shows the plan and"
-                    + " asks first."
+            "Reboot hosts of a cluster, one at a time.",
+            "The cluster stays available. Each host is drained first, and must be healthy again"
+                    + " before the next host reboots. Shows the plan and asks for confirmation."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -37,28 +37,27 @@ final class HostsRebootCommand implements Callable<Integer> {
             paramLabel = "HOST",
             arity = "0..*",
             description =
-                    "Hosts of one cluster, as davit hosts names them: small/worker-1, or worker-1"
-                        + " if no other cluster has one. With --needed the cluster; the only one"
-                        + " need not be named.")
+                    "Hosts of one cluster, as CLUSTER/NAME, or as NAME if the name is unique. With"
+                        + " --needed, give the cluster's name instead; you can omit it if there is"
+                        + " only one cluster.")
     private List<String> names = List.of();
 
     @Option(
             names = "--needed",
             description =
-                    "All hosts of the cluster that need it: an upgrade of their packages has"
-                            + " replaced what runs.")
+                    "Reboot all hosts of the cluster that need a reboot after a package upgrade.")
     private boolean needed;
 
     @Option(
             names = "--force-drain",
             description =
-                    "Delete Pods that cannot be evicted: those that a PodDisruptionBudget holds,"
-                            + " after 30 s, and those that nobody would start anew.")
+                    "Delete Pods that cannot be evicted: Pods that a PodDisruptionBudget blocks for"
+                            + " 30 s, and Pods that no controller would re-create.")
     private boolean forceDrain;
 
     @Option(
             names = "--yes",
-            description = "Do not ask. Needed where there is no terminal to ask at.")
+            description = "Do not ask for confirmation. Required without a terminal.")
     private boolean yes;
 
     @Mixin private DowntimeOption downtime = new DowntimeOption();
@@ -70,8 +69,8 @@ final class HostsRebootCommand implements Callable<Integer> {
         if (names.isEmpty() && !needed) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "cannot reboot hosts: none is named",
-                    "name them, or say --needed for all that need it");
+                    "cannot reboot: no hosts were specified",
+                    "specify the hosts, or use --needed for all hosts that need a reboot");
         }
         try (Connection connection = Connection.usual()) {
             return reboot(connection);
@@ -125,8 +124,9 @@ final class HostsRebootCommand implements Callable<Integer> {
                 if (found.isEmpty()) {
                     throw new CliException(
                             ExitCode.FAILED,
-                            "cannot reboot %s: no cluster has a host of this name".formatted(name),
-                            "davit hosts lists them as CLUSTER/NAME");
+                            "cannot reboot %s: no cluster has a host with this name"
+                                    .formatted(name),
+                            "run davit hosts to list the hosts as CLUSTER/NAME");
                 }
                 clusters.addAll(found);
                 request.addHosts(name.substring(name.indexOf('/') + 1));
@@ -135,14 +135,14 @@ final class HostsRebootCommand implements Callable<Integer> {
         if (clusters.size() != 1) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "cannot reboot hosts of %s together"
+                    "cannot reboot: expected hosts of exactly one cluster, but found %s"
                             .formatted(
                                     clusters.isEmpty()
                                             ? "no cluster"
                                             : String.join(" and ", clusters)),
                     needed
-                            ? "name one cluster: davit hosts reboot --needed CLUSTER"
-                            : "name hosts of one cluster, as CLUSTER/NAME");
+                            ? "specify one cluster: davit hosts reboot --needed CLUSTER"
+                            : "specify hosts of one cluster, as CLUSTER/NAME");
         }
         return request.setCluster(clusters.first()).build();
     }

@@ -22,8 +22,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "init",
         description = {
-            "Makes a new controller on this machine: key file, certificates, state, configuration.",
-            "Run it once, as root, before davit serve; it needs no network and overwrites nothing."
+            "Initialize a new controller on this machine.",
+            "Creates the key file, certificates, state and configuration. To create a cluster spec"
+                    + " instead, use davit spec example.",
+            "Run this once, as root, before you start the controller. It needs no network and"
+                    + " overwrites no files."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -38,8 +41,8 @@ final class InitCommand implements Callable<Integer> {
             required = true,
             split = ",",
             description =
-                    "DNS names and addresses by which agents and operators reach the controller;"
-                            + " the first stands in credentials.")
+                    "DNS names and IP addresses at which agents and operators reach the controller."
+                            + " Credentials use the first one.")
     private List<String> names = List.of();
 
     @Option(
@@ -53,7 +56,7 @@ final class InitCommand implements Callable<Integer> {
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "/etc/davit/controller.yaml",
-            description = "Configuration to write (default: ${DEFAULT-VALUE}).")
+            description = "Configuration file to write (default: ${DEFAULT-VALUE}).")
     private Path config = ControllerConfig.DEFAULT_FILE;
 
     @Option(
@@ -67,7 +70,7 @@ final class InitCommand implements Callable<Integer> {
             names = "--socket",
             paramLabel = "FILE",
             defaultValue = "/run/davit/admin.sock",
-            description = "Socket for root on this host (default: ${DEFAULT-VALUE}).")
+            description = "Admin socket for root on this machine (default: ${DEFAULT-VALUE}).")
     private Path socket = ControllerConfig.DEFAULT_SOCKET;
 
     @Mixin private OwnerOptions owner = new OwnerOptions();
@@ -75,13 +78,13 @@ final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--k3s-source",
             paramLabel = "URL|DIR",
-            description = "Where k3s releases come from (default: upstream's releases).")
+            description = "Where to download K3s releases (default: the upstream releases).")
     private String k3sSource = "";
 
     @Option(
             names = "--etcd-source",
             paramLabel = "URL|DIR",
-            description = "Where etcd releases come from (default: upstream's releases).")
+            description = "Where to download etcd releases (default: the upstream releases).")
     private String etcdSource = "";
 
     @Spec private CommandSpec command = CommandSpec.create();
@@ -107,10 +110,18 @@ final class InitCommand implements Callable<Integer> {
                                     Optional.of(owner.ownership()),
                                     sources));
             Output out = new Output(command.commandLine().getOut(), Output.Format.text);
-            out.line("made configuration " + config + ", key file " + keyFile + ", state " + state);
-            out.line("root pin " + pin);
-            out.line("not to lose it: davit backup FILE, kept on another machine");
-            out.line("next: systemctl enable --now davit, then davit admin new NAME");
+            out.line(
+                    "created configuration "
+                            + config
+                            + ", key file "
+                            + keyFile
+                            + ", state "
+                            + state);
+            out.line("CA root pin " + pin);
+            out.line(
+                    "back up the controller with davit backup FILE, and keep the file on another"
+                            + " machine");
+            out.line("next: run systemctl enable --now davit, then davit admin new NAME");
             return ExitCode.OK;
         } catch (IllegalArgumentException e) {
             throw new CliException(ExitCode.USAGE, String.valueOf(e.getMessage()), "");
@@ -120,7 +131,7 @@ final class InitCommand implements Callable<Integer> {
             throw new CliException(
                     ExitCode.FAILED,
                     String.valueOf(e.getMessage()),
-                    "davit doctor controller looks for what is in the way");
+                    "run davit doctor controller to find the cause");
         }
     }
 }

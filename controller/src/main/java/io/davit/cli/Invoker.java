@@ -28,8 +28,8 @@ record Invoker(Path home, Optional<Ownership> ownership) {
         if (passwd.length < 7) {
             throw new CliException(
                     ExitCode.FAILED,
-                    "cannot find the home of " + user + ": they are not a user of this machine",
-                    "choose a folder with --out DIR");
+                    "cannot find the home directory of " + user + ": no such user on this machine",
+                    "choose a directory with --out DIR");
         }
         String group = lookUp("group", passwd[3]).split(":", -1)[0];
         return new Invoker(Path.of(passwd[5]), Optional.of(new Ownership(user, group)));

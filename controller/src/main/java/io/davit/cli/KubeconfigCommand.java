@@ -43,15 +43,17 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "kubeconfig",
         description = {
-            "Makes a kubeconfig with a new client certificate and prints it, or writes it to a"
-                    + " file for its owner alone (0600). Cluster, user and context are named"
-                    + " after the cluster. The key is made here and goes nowhere else.",
-            "An admin's has all rights. That of a maintainer or viewer is of the group"
-                    + " davit:maintainer or davit:viewer, which the cluster has to give rights"
-                    + " (kubectl create clusterrolebinding).",
-            "The certificate cannot be revoked, only left to expire; the controller records it.",
-            "Then one call to the API tries it from here; a failure is a warning that names the"
-                    + " step."
+            "Create a kubeconfig for a cluster.",
+            "Prints a kubeconfig with a new client certificate, or writes it to a file with mode"
+                + " 0600. The cluster, user and context entries are named after the cluster. The"
+                + " private key is created on this machine and stays here.",
+            "An admin's kubeconfig has full access. A maintainer or viewer is in the group"
+                    + " davit:maintainer or davit:viewer, which has no permissions until you bind a"
+                    + " role to it (kubectl create clusterrolebinding).",
+            "The certificate cannot be revoked and is valid until it expires. The controller"
+                    + " records it.",
+            "The command then tests the kubeconfig against the Kubernetes API, and prints a warning"
+                    + " with the cause if the test fails."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -72,7 +74,7 @@ final class KubeconfigCommand implements Callable<Integer> {
     @Option(
             names = "--life",
             paramLabel = "TIME",
-            description = "Life of the certificate: 12h, 30d (default: 30d, at most 365d).",
+            description = "Lifetime of the certificate, such as 12h (default: 30d, at most 365d).",
             defaultValue = "30d")
     private String life = "30d";
 
@@ -80,21 +82,23 @@ final class KubeconfigCommand implements Callable<Integer> {
             names = "--user",
             paramLabel = "NAME",
             description =
-                    "For somebody else, by an admin: their name in Kubernetes, which has to give"
-                            + " them rights.")
+                    "Create the kubeconfig for this Kubernetes user, who gets permissions only"
+                            + " through RBAC. For admins only.")
     private String user = "";
 
     @Option(
             names = "--group",
             paramLabel = "GROUP",
             split = ",",
-            description = "Their groups in Kubernetes.")
+            description = "The Kubernetes groups of --user.")
     private List<String> groups = List.of();
 
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "Writes this file anew; what was there stays as FILE.bak.")
+            description =
+                    "Write the kubeconfig to this file. An existing file is replaced and saved as"
+                            + " FILE.bak.")
     private Optional<Path> file = Optional.empty();
 
     @Option(
@@ -103,16 +107,18 @@ final class KubeconfigCommand implements Callable<Integer> {
             arity = "0..1",
             fallbackValue = USUAL,
             description =
-                    "Puts it into this file (default: the first of $KUBECONFIG, else"
-                            + " ~/.kube/config). What carries the cluster's name is replaced, all"
-                            + " else stays, except that comments may get lost. What was there is"
-                            + " kept as FILE.bak.")
+                    "Merge into this file (default: the first file in $KUBECONFIG, or"
+                        + " ~/.kube/config). Entries with the cluster's name are replaced. Other"
+                        + " entries are kept, but comments may be lost. The previous file is saved"
+                        + " as FILE.bak.")
     private Optional<String> merge = Optional.empty();
 
-    @Option(names = "--use", description = "With --merge: makes it the current context.")
+    @Option(
+            names = "--use",
+            description = "With --merge, make the cluster kubectl's current context.")
     private boolean use;
 
-    @Option(names = "--no-check", description = "Does not try it.")
+    @Option(names = "--no-check", description = "Do not test the kubeconfig.")
     private boolean unchecked;
 
     @Mixin private OutputOptions output = new OutputOptions();
@@ -125,8 +131,8 @@ final class KubeconfigCommand implements Callable<Integer> {
         if (file.isPresent() && merge.isPresent()) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "cannot take both --file and --merge",
-                    "--file writes a file anew, --merge keeps what is in it");
+                    "cannot combine --file with --merge",
+                    "use --file to replace a file, or --merge to keep its other entries");
         }
         Output out = output.out();
         KubeconfigResponse answer;
@@ -172,8 +178,8 @@ final class KubeconfigCommand implements Callable<Integer> {
         if (lifetime.isZero() || lifetime.compareTo(LONGEST_LIFE) > 0) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "cannot make a kubeconfig that lives " + life,
-                    "give --life from 1s to 365d");
+                    "invalid certificate lifetime " + life,
+                    "use a lifetime from 1s to 365d");
         }
         return lifetime;
     }
@@ -215,8 +221,11 @@ final class KubeconfigCommand implements Callable<Integer> {
         } catch (LockedException e) {
             throw new CliException(
                     ExitCode.FAILED,
-                    "cannot write " + path + ": something else writes it now: " + e.getMessage(),
-                    "try again; if no kubectl runs, remove that file");
+                    "cannot write "
+                            + path
+                            + ": another process holds the lock file "
+                            + e.getMessage(),
+                    "try again; if kubectl is not running, delete the lock file");
         } catch (UnreadableKubeconfigException e) {
             throw new CliException(
                     ExitCode.FAILED,
@@ -225,18 +234,20 @@ final class KubeconfigCommand implements Callable<Integer> {
                                     path,
                                     e.line() > 0 ? ":" + e.line() : "",
                                     SafeText.of(String.valueOf(e.getMessage()))),
-                    "it was left as it is; mend it there, or write another file with -f FILE");
+                    "the file is unchanged; fix it, or write a separate file with --out FILE");
         } catch (LinkRefusedException e) {
             throw new CliException(
                     ExitCode.FAILED,
                     "cannot write " + path + ": " + e.getMessage(),
-                    "root follows no link that somebody else may have put there: name the file that"
-                            + " it leads to, or run davit kubeconfig as its owner");
+                    "as root, Davit does not follow symbolic links that another user could have"
+                            + " created; specify the link's target, or run davit kubeconfig as the"
+                            + " file's owner");
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED,
                     "cannot write " + path + ": " + e,
-                    "is the folder yours? Without -f and --merge the kubeconfig is printed");
+                    "check the directory's permissions, or omit --out and --merge to print the"
+                            + " kubeconfig");
         }
     }
 
@@ -252,11 +263,12 @@ final class KubeconfigCommand implements Callable<Integer> {
         merged.replacedServer()
                 .ifPresent(old ->
                         text.append(
-                                "\nit led to %s before; that is in %s.bak".formatted(old, path)));
+                                "\nthe context previously pointed to %s; the old file is saved as %s.bak"
+                                        .formatted(old, path)));
         text.append(
                 merged.currentContext().equals(cluster)
                         ? ""
-                        : "\nthe current context is still %s; --use changes that"
+                        : "\nthe current context is still %s; add --use to switch"
                                 .formatted(merged.currentContext()));
         return text.toString();
     }
@@ -285,7 +297,7 @@ final class KubeconfigCommand implements Callable<Integer> {
             err.println("warning: " + SafeText.of(finding.text()));
             err.println("  → " + finding.remedy());
         } else if (!output.json() && (file.isPresent() || merge.isPresent())) {
-            out.line("tried: %s answers, %s".formatted(access.server(), finding.text()));
+            out.line("tested: %s responds, version %s".formatted(access.server(), finding.text()));
         }
         err.flush();
     }

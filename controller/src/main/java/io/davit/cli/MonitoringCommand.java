@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 /** What Prometheus needs to be let in. */
 @Command(
         name = "monitoring",
-        description = "Prints what Prometheus needs to scrape this controller.",
+        description = "Print the token and CA that Prometheus needs.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {MonitoringCommand.Token.class, MonitoringCommand.Ca.class},
         footerHeading = "%nExamples:%n",
@@ -38,9 +38,11 @@ final class MonitoringCommand {
     /** On the controller's host. */
     @Command(
             name = "token",
-            description =
-                    "Prints the bearer token, on the controller's host, as root. Makes it if there"
-                            + " is none.",
+            description = {
+                "Print the bearer token for the metrics endpoint.",
+                "Creates the token if it does not exist. Run this as root on the controller"
+                        + " machine."
+            },
             footerHeading = "%nExamples:%n",
             footer = {
                 "  sudo davit monitoring token > /etc/prometheus/davit.token",
@@ -50,9 +52,7 @@ final class MonitoringCommand {
 
         @Mixin private ConfigOptions config = new ConfigOptions();
 
-        @Option(
-                names = "--new",
-                description = "Makes a new one; the old one is refused from then on.")
+        @Option(names = "--new", description = "Create a new token. The old token stops working.")
         private boolean renew;
 
         @Spec private CommandSpec command = CommandSpec.create();
@@ -73,12 +73,12 @@ final class MonitoringCommand {
                 throw new CliException(
                         ExitCode.FAILED,
                         String.valueOf(e.getMessage()),
-                        "davit doctor controller looks for what is in the way");
+                        "run davit doctor controller to find the cause");
             } catch (IOException e) {
                 throw new CliException(
                         ExitCode.FAILED,
-                        "cannot give the token of monitoring: " + FileErrors.of(e),
-                        "run it as root on the controller's host, after davit init");
+                        "cannot get the monitoring token: " + FileErrors.of(e),
+                        "run this as root on the controller machine, after davit init");
             }
         }
 
@@ -92,7 +92,7 @@ final class MonitoringCommand {
     /** From the operator's credential. */
     @Command(
             name = "ca",
-            description = "Prints the CA certificate by which Prometheus knows the controller.",
+            description = "Print the CA certificate that verifies the metrics endpoint.",
             footerHeading = "%nExamples:%n",
             footer = {"  davit monitoring ca > /etc/prometheus/davit-ca.crt"})
     static final class Ca implements Callable<Integer> {

@@ -21,7 +21,10 @@ import picocli.CommandLine.Parameters;
 /** Operations: without a subcommand, their list. */
 @Command(
         name = "operations",
-        description = "Lists operations; watches, approves, pauses, resumes or cancels one.",
+        description = {
+            "List, watch and control operations.",
+            "An operation is one run of a change, such as an apply, a reboot or a snapshot."
+        },
         subcommands = {
             OperationsCommand.WatchOne.class,
             OperationsCommand.Approve.class,
@@ -41,14 +44,15 @@ final class OperationsCommand implements Callable<Integer> {
 
     @Option(
             names = "--limit",
-            description = "At most this many, newest first (default: ${DEFAULT-VALUE}).",
+            description =
+                    "The maximum number of operations, newest first (default: ${DEFAULT-VALUE}).",
             defaultValue = "20")
     private int limit = 20;
 
     @Option(
             names = "--cluster",
             paramLabel = "CLUSTER",
-            description = "Only of this cluster.",
+            description = "List only the operations of this cluster.",
             defaultValue = "")
     private String cluster = "";
 
@@ -100,16 +104,17 @@ final class OperationsCommand implements Callable<Integer> {
 
     @Command(
             name = "watch",
-            description =
-                    "Shows an operation until it ends: the one that runs, or the newest. Joins at"
-                            + " any time; Ctrl-C ends the watching, not the operation.",
+            description = {
+                "Show an operation's progress until it finishes.",
+                "You can attach at any time. Ctrl-C stops watching; the operation continues."
+            },
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
-                "0:the operation is done",
-                "1:a defect of the davit command itself",
-                "3:it ended otherwise, or the controller refused",
-                "64:the command line is wrong",
-                "69:the controller cannot be reached"
+                "0:the operation succeeded",
+                "1:internal error in the davit command",
+                "3:the operation did not succeed, or the controller refused the request",
+                "64:invalid command line",
+                "69:the controller is unreachable"
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit operations watch", "  davit operations watch OPERATION"})
@@ -118,7 +123,8 @@ final class OperationsCommand implements Callable<Integer> {
         @Parameters(
                 arity = "0..1",
                 paramLabel = "OPERATION",
-                description = "Its id.",
+                description =
+                        "The operation's ID (default: the running operation, or else the newest).",
                 defaultValue = "")
         private String operation = "";
 
@@ -138,7 +144,7 @@ final class OperationsCommand implements Callable<Integer> {
     /** What a person decides about one operation. */
     abstract static class Decision implements Callable<Integer> {
 
-        @Parameters(paramLabel = "OPERATION", description = "Its id.")
+        @Parameters(paramLabel = "OPERATION", description = "The operation's ID.")
         private String operation = "";
 
         @Mixin private OutputOptions output = new OutputOptions();
@@ -155,8 +161,7 @@ final class OperationsCommand implements Callable<Integer> {
 
     @Command(
             name = "approve",
-            description =
-                    "Accepts what parked an operation as needing approval, and lets it go on.",
+            description = "Approve an operation's changed plan, and let it continue.",
             footerHeading = "%nExamples:%n",
             footer = {"  davit operations approve OPERATION"})
     static final class Approve extends Decision {
@@ -169,7 +174,10 @@ final class OperationsCommand implements Callable<Integer> {
 
     @Command(
             name = "resume",
-            description = "Observes and plans again, and goes on with an operation that stopped.",
+            description = {
+                "Resume a paused or stopped operation.",
+                "The controller checks the hosts and plans again before it continues."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  davit operations resume OPERATION"})
     static final class Resume extends Decision {
@@ -182,9 +190,11 @@ final class OperationsCommand implements Callable<Integer> {
 
     @Command(
             name = "pause",
-            description =
-                    "Starts no further step of an operation until it is resumed; steps in hand end."
-                            + " Nobody else changes the cluster meanwhile; snapshots go on.",
+            description = {
+                "Pause an operation.",
+                "Running steps finish, and no new steps start until you resume it. Other changes to"
+                        + " the cluster are blocked in the meantime, but snapshots continue."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  davit operations pause OPERATION"})
     static final class Pause extends Decision {
@@ -197,7 +207,10 @@ final class OperationsCommand implements Callable<Integer> {
 
     @Command(
             name = "cancel",
-            description = "Starts no further step of an operation; steps in hand end.",
+            description = {
+                "Cancel an operation.",
+                "Running steps finish, and no new steps start. Completed steps are not undone."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  davit operations cancel OPERATION"})
     static final class Cancel extends Decision {

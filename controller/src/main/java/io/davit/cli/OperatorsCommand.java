@@ -25,7 +25,10 @@ import picocli.CommandLine.Parameters;
 /** Who may ask the controller: without a subcommand, their list. */
 @Command(
         name = "operators",
-        description = "Lists, adds and removes those who may ask the controller.",
+        description = {
+            "List, add and remove Davit's users.",
+            "An operator is a person or a CI job with a credential for the controller."
+        },
         subcommands = {
             OperatorsCommand.ListOperators.class,
             OperatorsCommand.Add.class,
@@ -45,9 +48,11 @@ final class OperatorsCommand implements Callable<Integer> {
 
     @Command(
             name = "add",
-            description =
-                    "Makes an operator from the request of davit credential request, and prints"
-                            + " what they accept by davit credential accept. Neither is secret.",
+            description = {
+                "Add an operator by signing their request.",
+                "The operator creates the request with davit credential request, and installs this"
+                        + " command's output with davit credential accept. Neither file is secret."
+            },
             footerHeading = "%nExamples:%n",
             footer = {
                 "  davit operators add bob --access maintainer --request bob.request > bob.crt",
@@ -63,8 +68,9 @@ final class OperatorsCommand implements Callable<Integer> {
                 paramLabel = "LEVEL",
                 required = true,
                 description =
-                        "viewer (looks), maintainer (applies and operates; no field that gives root"
-                                + " on hosts, no secret) or admin.")
+                        "The access level: viewer (read-only), maintainer (applies specs and runs"
+                            + " operations, but cannot read secrets or set fields that give root on"
+                            + " hosts) or admin.")
         private String access = "";
 
         @Option(
@@ -72,7 +78,7 @@ final class OperatorsCommand implements Callable<Integer> {
                 paramLabel = "NAME",
                 split = ",",
                 description =
-                        "The only clusters that they see and act on (default: all). Not for"
+                        "Limit the operator to these clusters (default: all). Not allowed for"
                                 + " admins.")
         private List<String> clusters = List.of();
 
@@ -80,7 +86,7 @@ final class OperatorsCommand implements Callable<Integer> {
                 names = "--request",
                 paramLabel = "FILE",
                 required = true,
-                description = "Their request.")
+                description = "A file with the output of davit credential request.")
         private Path request = Path.of("");
 
         @Mixin private OutputOptions output = new OutputOptions();
@@ -118,16 +124,18 @@ final class OperatorsCommand implements Callable<Integer> {
                 throw new CliException(
                         ExitCode.USAGE,
                         "cannot read request " + file + ": " + e.getMessage(),
-                        "davit credential request makes one, where the operator sits");
+                        "ask the operator to run davit credential request on their machine");
             }
         }
     }
 
     @Command(
             name = "list",
-            description =
-                    "Lists operators: until when their credential is good, and their last call"
-                            + " since the controller started.",
+            description = {
+                "List all operators.",
+                "Shows when each credential expires, and each operator's last call since the"
+                        + " controller started."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  davit operators list"})
     static final class ListOperators implements Callable<Integer> {
@@ -155,9 +163,9 @@ final class OperatorsCommand implements Callable<Integer> {
                                         "NAME",
                                         "ACCESS",
                                         "CLUSTERS",
-                                        "ENDS",
+                                        "EXPIRES",
                                         "LAST CALL",
-                                        "MADE BY"),
+                                        "CREATED BY"),
                                 answer.getOperatorsList().stream()
                                         .map(OperatorsCommand::row)
                                         .toList()));
@@ -179,10 +187,11 @@ final class OperatorsCommand implements Callable<Integer> {
 
     @Command(
             name = "remove",
-            description =
-                    "Ends an operator's credential at once, with every call that they have open."
-                        + " The name can be used again. The last admin is removed by root on the"
-                        + " controller's host only.",
+            description = {
+                "Remove an operator and revoke their credential.",
+                "Takes effect immediately and closes the operator's open calls. The name can be"
+                        + " reused. Only root on the controller machine can remove the last admin."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  davit operators remove ci"})
     static final class Remove implements Callable<Integer> {
@@ -204,11 +213,10 @@ final class OperatorsCommand implements Callable<Integer> {
             out.show(
                     answer,
                     () -> {
+                        out.line("operator " + name + " is removed; their credential is revoked");
                         out.line(
-                                "operator " + name + " is removed; their credential opens nothing");
-                        out.line(
-                                "Tokens and kubeconfigs that they made still work: davit token"
-                                        + " list, davit audit tail");
+                                "Tokens and kubeconfigs that this operator created still work."
+                                    + " Review them with davit token list and davit audit tail.");
                     });
             return ExitCode.OK;
         }

@@ -10,7 +10,7 @@ final class OutputOptions {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "text or json (default: text)",
+            description = "Output format: text, wide, json or yaml (default: text).",
             defaultValue = "text")
     private Output.Format format = Output.Format.text;
 

@@ -12,7 +12,8 @@ final class OwnerOptions {
             names = "--owner",
             paramLabel = "USER",
             defaultValue = "davit",
-            description = "User (and group) that davit serve runs as (default: ${DEFAULT-VALUE}).")
+            description =
+                    "The user and group that the controller runs as (default: ${DEFAULT-VALUE}).")
     private String user = "davit";
 
     Ownership ownership() {
@@ -27,7 +28,8 @@ final class OwnerOptions {
     CliException missing(String what) {
         return new CliException(
                 ExitCode.FAILED,
-                "cannot %s: there is no user or group %s".formatted(what, user),
-                "the package makes user davit; or name another with --owner USER");
+                "cannot %s: user or group %s does not exist".formatted(what, user),
+                "install the controller package, which creates the user davit, or choose another"
+                        + " user with --owner USER");
     }
 }

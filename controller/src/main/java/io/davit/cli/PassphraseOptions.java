@@ -19,9 +19,9 @@ final class PassphraseOptions {
             names = "--passphrase-file",
             paramLabel = "FILE",
             description =
-                    "File of mode 0600 with the passphrase on its first line, at least "
+                    "A file with mode 0600 whose first line is the passphrase, of at least "
                             + Passphrase.SHORTEST
-                            + " characters (default: asked for on the terminal).")
+                            + " characters (default: prompt on the terminal).")
     private Optional<Path> file = Optional.empty();
 
     /** A new one, typed twice. */
@@ -40,7 +40,7 @@ final class PassphraseOptions {
         } catch (NoSuchFileException e) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "cannot read passphrase file " + file + ": it is not there",
+                    "cannot read passphrase file " + file + ": it does not exist",
                     "");
         } catch (IOException e) {
             throw new CliException(ExitCode.USAGE, String.valueOf(e.getMessage()), "");
@@ -53,11 +53,11 @@ final class PassphraseOptions {
             throw new CliException(
                     ExitCode.USAGE,
                     "cannot ask for the passphrase: this is not a terminal",
-                    "give it in a file: --passphrase-file FILE");
+                    "put the passphrase in a file, and add --passphrase-file FILE");
         }
         char[] first = console.readPassword("Passphrase of the backup: ");
-        if (twice && !Arrays.equals(first, console.readPassword("Once more: "))) {
-            throw new CliException(ExitCode.USAGE, "the two passphrases differ", "");
+        if (twice && !Arrays.equals(first, console.readPassword("Repeat the passphrase: "))) {
+            throw new CliException(ExitCode.USAGE, "the passphrases do not match", "");
         }
         try {
             return Passphrase.of(Secret.ofText(first == null ? "" : new String(first)));

@@ -11,10 +11,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "replace",
         description = {
-            "Gives the place of a machine that is gone for good to another one, and applies the"
-                    + " spec: to the one that connects from its address now, else to a spare one."
-                    + " Spare is who is enrolled and in no cluster.",
-            "The address of a spare machine is written into the file, as the only change of it."
+            "Replace a lost host with another machine.",
+            "Uses the machine that now connects from the lost host's address, or else a spare"
+                + " machine, and applies the spec. A spare machine is enrolled and belongs to no"
+                + " cluster.",
+            "If a spare machine is used, its address is written to the spec file. The rest of the"
+                    + " file is unchanged."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -32,21 +34,21 @@ final class ReplaceCommand implements Callable<Integer> {
             names = "--with",
             paramLabel = "HOST",
             description =
-                    "The machine that takes the place: its id, the first digits of that, or its"
-                            + " hostname. Left out: the one at the address of before, else the"
-                            + " spare one that enrolled first.")
+                    "The replacement machine, by ID, ID prefix or hostname (default: the machine at"
+                            + " the lost host's address, or else the spare machine that enrolled"
+                            + " first).")
     private String with = "";
 
     @Option(
             names = "--rotate-credentials",
             description =
-                    "What the lost machine knew of the cluster is made anew: members, servers and"
-                            + " workers restart for it, one after another.")
+                    "Rotate the cluster credentials that the lost machine had. This restarts etcd"
+                            + " members, servers and workers in sequence.")
     private boolean rotateCredentials;
 
     @Option(
             names = "--yes",
-            description = "Do not ask. Needed where there is no terminal to ask at.")
+            description = "Do not ask for confirmation. Required without a terminal.")
     private boolean yes;
 
     @Mixin private DowntimeOption downtime = new DowntimeOption();

@@ -88,7 +88,7 @@ record Replacement(
     }
 
     private static String taking(String name, Host next) {
-        return "%s: machine %s (%s) at %s takes its place"
+        return "replacing %s with machine %s (%s) at %s"
                 .formatted(name, next.getHostId(), next.getHostname(), next.getAddress());
     }
 
@@ -96,8 +96,8 @@ record Replacement(
         if (read.spec().isEmpty()) {
             throw new CliException(
                     ExitCode.FAILED,
-                    "cannot replace %s: %s has problems".formatted(name, file.shown()),
-                    "see them all: davit spec validate -f " + file.name());
+                    "cannot replace %s: %s is not a valid spec".formatted(name, file.shown()),
+                    "to list the errors, run davit spec validate -f " + file.name());
         }
         return read.spec()
                 .get()
@@ -106,18 +106,18 @@ record Replacement(
                 .orElseThrow(() ->
                         new CliException(
                                 ExitCode.FAILED,
-                                "cannot replace %s: %s has no host of this name"
+                                "cannot replace %s: %s has no host with this name"
                                         .formatted(name, file.shown()),
-                                "check the name; a member of a pool is removed, and any machine"
-                                        + " that boots in its place joins"));
+                                "check the name; to replace a pool member, remove it with davit"
+                                        + " hosts remove and boot a new machine"));
     }
 
     private void requireWritable() {
         if (file.name().equals("-") || !isWritable(Path.of(file.name()))) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "cannot write the new address into %s".formatted(file.shown()),
-                    "name a file with -f that you may write, in a folder that you may write in");
+                    "cannot write the new address to %s".formatted(file.shown()),
+                    "specify a writable file in a writable directory with -f FILE");
         }
     }
 
@@ -139,13 +139,13 @@ record Replacement(
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.FAILED,
-                    "the operation runs, but the new address could not be written into %s: %s"
+                    "the operation has started, but the new address could not be written to %s: %s"
                             .formatted(file.shown(), e.getMessage()),
-                    "write it before the next apply: address %s of host %s"
+                    "before the next apply, set the address %s for host %s in the spec"
                             .formatted(address, name));
         }
         if (!out.json()) {
-            out.line("%s: the address of %s is %s now".formatted(file.shown(), name, address));
+            out.line("%s: changed the address of %s to %s".formatted(file.shown(), name, address));
         }
     }
 }

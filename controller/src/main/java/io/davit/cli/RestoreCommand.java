@@ -19,8 +19,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "restore",
         description = {
-            "Makes the controller of a backup on this host, which has none, as root.",
-            "It starts in adopt mode: it looks and touches no host, until davit adopt --confirm."
+            "Restore a controller from a backup.",
+            "Run this as root on a machine that has no controller state. To restore a cluster's"
+                    + " data, use davit etcd restore.",
+            "The controller starts in adopt mode, and changes no hosts until you run davit adopt"
+                    + " --confirm."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -30,14 +33,14 @@ import picocli.CommandLine.Spec;
         })
 final class RestoreCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "FILE", description = "What davit backup wrote.")
+    @Parameters(paramLabel = "FILE", description = "The file that davit backup wrote.")
     private Path file = Path.of("");
 
     @Option(
             names = "--anywhere",
             description =
-                    "Writes its files where the backup says, also outside of /etc/davit and"
-                            + " /var/lib/davit.")
+                    "Write the files to their original paths even if these are outside /etc/davit"
+                            + " and /var/lib/davit.")
     private boolean anywhere;
 
     @Mixin private OwnerOptions owner = new OwnerOptions();
@@ -58,14 +61,18 @@ final class RestoreCommand implements Callable<Integer> {
                             Clock.systemUTC());
             Output out = new Output(command.commandLine().getOut(), Output.Format.text);
             out.line(
-                    "restored the controller of %s (Davit %s, epoch %d)"
+                    "restored the controller from the backup taken at %s (Davit %s, epoch %d)"
                             .formatted(
                                     restored.backedUpAt(), restored.version(), restored.epoch()));
-            out.line("root pin " + restored.rootPin());
+            out.line("CA root pin " + restored.rootPin());
             restored.stopped()
                     .forEach(id ->
-                            out.line("operation " + id + " ran then; it needs your attention now"));
-            out.line("next: systemctl enable --now davit, then davit adopt");
+                            out.line(
+                                    "operation "
+                                            + id
+                                            + " was running during the backup and now needs"
+                                            + " attention"));
+            out.line("next: run systemctl enable --now davit, then davit adopt");
             return ExitCode.OK;
         } catch (UserPrincipalNotFoundException e) {
             throw owner.missing("restore");
@@ -73,7 +80,7 @@ final class RestoreCommand implements Callable<Integer> {
             throw new CliException(
                     ExitCode.FAILED,
                     String.valueOf(e.getMessage()),
-                    "davit doctor controller looks for what is in the way");
+                    "run davit doctor controller to find the cause");
         }
     }
 }

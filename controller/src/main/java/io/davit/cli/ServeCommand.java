@@ -20,9 +20,11 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "serve",
-        description =
-                "Runs the controller until it is told to stop (SIGTERM), or has adopted a restored"
-                        + " state and is to be started anew.",
+        description = {
+            "Run the controller in the foreground.",
+            "The systemd unit davit.service runs this command. It exits on SIGTERM, and after davit"
+                    + " adopt --confirm so that systemd restarts it."
+        },
         footerHeading = "%nExamples:%n",
         footer = {
             "  systemctl enable --now davit",
@@ -36,7 +38,7 @@ final class ServeCommand implements Callable<Integer> {
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "/etc/davit/controller.yaml",
-            description = "Configuration (default: ${DEFAULT-VALUE}).")
+            description = "The controller's configuration file (default: ${DEFAULT-VALUE}).")
     private Path config = ControllerConfig.DEFAULT_FILE;
 
     @Override
@@ -80,18 +82,18 @@ final class ServeCommand implements Callable<Integer> {
             throw new CliException(
                     ExitCode.FAILED,
                     String.valueOf(e.getMessage()),
-                    "mend " + config + ", then: systemctl restart davit");
+                    "fix " + config + ", then run systemctl restart davit");
         } catch (NoSuchFileException e) {
             throw new CliException(
                     ExitCode.FAILED,
-                    "cannot serve: there is no " + e.getFile(),
-                    "make a controller with davit init --name NAME, or name its configuration with"
-                            + " --config FILE");
+                    "cannot start the controller: " + e.getFile() + " does not exist",
+                    "create a controller with davit init --name NAME, or specify the configuration"
+                            + " with --config FILE");
         } catch (IOException | RuntimeException e) {
             throw new CliException(
                     ExitCode.FAILED,
-                    "cannot serve: " + String.valueOf(e.getMessage()),
-                    "davit doctor controller looks for what is in the way");
+                    "cannot start the controller: " + e.getMessage(),
+                    "run davit doctor controller to find the cause");
         }
     }
 }

@@ -43,9 +43,9 @@ record SpareHosts(List<Host> hosts, ClusterSpec cluster) {
                 .orElseThrow(() ->
                         cannot(
                                 host,
-                                "no machine is spare",
-                                "enrol one (davit token create), or approve one that waits: davit"
-                                        + " hosts"));
+                                "no spare machine is available",
+                                "enroll a machine (davit token create), or approve a pending one"
+                                        + " (davit hosts approve)"));
     }
 
     private Host named(HostSpec host, String with) {
@@ -57,20 +57,21 @@ record SpareHosts(List<Host> hosts, ClusterSpec cluster) {
         if (meant.size() != 1) {
             throw cannot(
                     host,
-                    "%s machines are \"%s\"".formatted(meant.isEmpty() ? "no" : meant.size(), with),
-                    "name one by its id: davit hosts");
+                    "%s machines match \"%s\""
+                            .formatted(meant.isEmpty() ? "no" : meant.size(), with),
+                    "specify one machine by its ID from davit hosts");
         }
         var one = meant.getFirst();
         if (!isFree().test(one)) {
             throw cannot(
                     host,
-                    "machine %s is %s, %s, cluster: %s"
+                    "machine %s is not a spare (state: %s, agent: %s, cluster: %s)"
                             .formatted(
                                     one.getHostId(),
                                     one.getState(),
-                                    one.getConnected() ? "connected" : "away",
+                                    one.getConnected() ? "connected" : "offline",
                                     one.getCluster()),
-                    "take one that is active, connected and unassigned: davit hosts");
+                    "choose a machine that davit hosts lists as active, connected and unassigned");
         }
         return one;
     }

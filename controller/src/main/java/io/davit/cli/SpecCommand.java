@@ -15,9 +15,10 @@ import picocli.CommandLine.Spec;
 /** About the file that describes a cluster; no controller is asked. */
 @Command(
         name = "spec",
-        description =
-                "Helps to write the file that describes a cluster: its JSON Schema for editors,"
-                        + " examples, a check without a controller.",
+        description = {
+            "Write and validate cluster specs.",
+            "A spec is the YAML file that describes one cluster."
+        },
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             SpecCommand.Schema.class,
@@ -59,9 +60,13 @@ final class SpecCommand {
     @Command(
             name = "schema",
             description = {
-                "Prints the JSON Schema (2020-12) of the spec. Editors that know YAML complete and"
-                        + " check a file that names it in its first line:",
-                "# yaml-language-server: $schema=" + SCHEMA
+                "Print the JSON Schema of the spec.",
+                "The schema uses draft 2020-12. For completion and validation in an editor, save it"
+                    + " next to the spec, and start the spec with the line `# yaml-language-server:"
+                    + " $schema="
+                        + SCHEMA
+                        + "`.",
+                "The specs from davit spec example already start with this line."
             },
             footerHeading = "%nExamples:%n",
             footer = "  davit spec schema > " + SCHEMA)
@@ -77,7 +82,7 @@ final class SpecCommand {
 
     @Command(
             name = "example",
-            description = "Prints a whole spec to start from.",
+            description = "Print a complete example spec.",
             footerHeading = "%nExamples:%n",
             footer = {"  davit spec example", "  davit spec example ha > cluster.yaml"})
     static final class Example implements Callable<Integer> {
@@ -120,17 +125,19 @@ final class SpecCommand {
     @Command(
             name = "validate",
             description = {
-                "Reads a spec and reports every problem at once: line and column, value, remedy."
-                        + " Needs no controller.",
-                "What only the controller knows is not looked at, and it says so: whether a version"
-                        + " is published, other clusters, the accepted spec of this one, the hosts."
+                "Validate a spec without a controller.",
+                "Reports all errors at once, each with its line, column, value and a suggested"
+                        + " fix.",
+                "Checks that need the controller are skipped and listed: whether a version is"
+                    + " published, conflicts with other clusters, changes from the accepted spec,"
+                    + " and the hosts."
             },
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
                 "0:the file is valid",
-                "1:a defect of the davit command itself",
-                "3:it has problems",
-                "64:the command line is wrong, or there is no such file"
+                "1:internal error in the davit command",
+                "3:the file has errors",
+                "64:invalid command line, or the file does not exist"
             },
             footerHeading = "%nExamples:%n",
             footer = {

@@ -18,7 +18,7 @@ final class SpecFile {
             names = {"-f", "--file"},
             required = true,
             paramLabel = "FILE",
-            description = "The cluster's spec; - for standard input.")
+            description = "The cluster spec, or - for standard input.")
     private String file = "";
 
     /** Returns the file's content as UTF-8. At most one byte past the limit is read. */
@@ -29,8 +29,8 @@ final class SpecFile {
         } catch (NoSuchFileException e) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "cannot read " + file + ": there is no such file",
-                    "name the spec with -f FILE; davit spec example > cluster.yaml makes one");
+                    "cannot read " + file + ": the file does not exist",
+                    "check the path, or create a spec with davit spec example > cluster.yaml");
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.USAGE, "cannot read " + file + ": " + e.getMessage(), "");
@@ -40,7 +40,7 @@ final class SpecFile {
                     ExitCode.USAGE,
                     "cannot read %s: it is larger than the limit of %d MiB"
                             .formatted(file, SpecReader.MAX_BYTES >> 20),
-                    "davit spec example shows what a spec looks like");
+                    "check that this file is a spec; run davit spec example to see one");
         }
         return asUtf8(bytes);
     }

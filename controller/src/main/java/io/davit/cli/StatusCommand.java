@@ -19,15 +19,15 @@ import picocli.CommandLine.Spec;
 /** One screen: what is well, what is not, what may still fail. */
 @Command(
         name = "status",
-        description = "Shows the health of clusters and their hosts, asked now.",
+        description = "Show the current health of clusters and hosts.",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:every cluster is healthy, or waits for nothing but a CNI",
-            "1:one is degraded, or an internal error",
-            "2:one is down",
-            "3:the controller refused",
-            "64:the command line is wrong",
-            "69:the controller cannot be reached"
+            "0:every cluster is healthy or is only waiting for a CNI",
+            "1:a cluster is degraded, or an internal error occurred",
+            "2:a cluster is down",
+            "3:the controller refused the request",
+            "64:invalid command line",
+            "69:the controller is unreachable"
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -45,13 +45,13 @@ final class StatusCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "CLUSTER",
-            description = "Only this one.",
+            description = "Show only this cluster.",
             defaultValue = "")
     private String cluster = "";
 
     @Option(
             names = {"-w", "--watch"},
-            description = "Asks again every 2 s, until it is interrupted.")
+            description = "Refresh every 2 seconds until interrupted.")
     private boolean watch;
 
     @Mixin private OutputOptions output = new OutputOptions();

@@ -19,7 +19,7 @@ final class Times {
                         new CliException(
                                 ExitCode.USAGE,
                                 "invalid duration \"" + text + "\"",
-                                "write " + DurationText.EXPECTED));
+                                "expected " + DurationText.EXPECTED));
     }
 
     /** "in 59m", "3m ago", or "-" for never. */

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /** Tokens by which machines become hosts. */
 @Command(
         name = "token",
-        description = "Makes, lists or revokes the tokens by which machines enrol.",
+        description = "Create, list and revoke join tokens for hosts.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             TokenCommand.Create.class,
@@ -35,7 +35,11 @@ final class TokenCommand extends CommandGroup {
 
     @Command(
             name = "create",
-            description = "Makes a token and shows it, this once. Give it to a machine as a file.",
+            description = {
+                "Create a join token.",
+                "The token is shown only once. Save it to a file, and copy that file to each"
+                        + " machine that should enroll."
+            },
             footerHeading = "%nExamples:%n",
             footer = {
                 "  davit token create --uses 6 --auto-approve > token",
@@ -49,71 +53,72 @@ final class TokenCommand extends CommandGroup {
                 names = "--uses",
                 paramLabel = "N",
                 defaultValue = "1",
-                description = "How many machines may enrol with it (default: 1).")
+                description = "How many machines can enroll with the token (default: 1).")
         private int uses = 1;
 
         @Option(
                 names = "--pool",
                 paramLabel = "CLUSTER/POOL",
                 description =
-                        "A pool token: whoever enrols with it becomes a worker of this pool, with"
-                                + " nobody asked. Needs --cidr and --max.")
+                        "Create a pool token. Machines that enroll with it become workers of this"
+                                + " pool without approval. Requires --cidr and --max.")
         private String pool = "";
 
         @Option(
                 names = "--max",
                 paramLabel = "N",
                 defaultValue = "0",
-                description = "How many hosts a pool token may have brought at a time.")
+                description =
+                        "The maximum number of hosts that can be enrolled with a pool token at the"
+                                + " same time.")
         private int max;
 
         @Option(
                 names = "--rate",
                 paramLabel = "N",
                 defaultValue = "0",
-                description = "How many hosts may join a minute by a pool token (default: 60).")
+                description = "How many hosts can join per minute with a pool token (default: 60).")
         private int rate;
 
         @Option(
                 names = "--ttl",
                 paramLabel = "TIME",
                 description =
-                        "How long it lives: 30m, 24h (default: 1h, at most 24h; of a pool token"
-                                + " 365d, at most 3650d).")
+                        "Lifetime of the token, such as 30m (default: 1h, at most 24h; for a pool"
+                                + " token, default: 365d, at most 3650d).")
         private String ttl = "";
 
         @Option(
                 names = "--auto-approve",
-                description =
-                        "Hosts need no approval by a person. Always so with one use, else only when"
-                                + " asked for.")
+                description = "Approve hosts automatically. Single-use tokens always do this.")
         private boolean autoApprove;
 
         @Option(
                 names = "--roles",
                 paramLabel = "ROLE",
                 split = ",",
-                description = "What its hosts may become (default: anything).")
+                description =
+                        "The roles that the token's hosts are allowed to have (default: all).")
         private List<String> roles = List.of();
 
         @Option(
                 names = "--cluster",
                 paramLabel = "NAME",
-                description = "The only cluster its hosts may join.")
+                description = "Allow the token's hosts to join only this cluster.")
         private String cluster = "";
 
         @Option(
                 names = "--for",
                 paramLabel = "HOST",
                 description =
-                        "A token for the machine of a host that is known, whose identity is lost or"
-                                + " ended too long ago: it stays this host, in its place.")
+                        "Re-enroll a known host whose identity is lost or expired too long ago. The"
+                                + " host keeps its name and roles.")
         private String host = "";
 
         @Option(
                 names = "--cidr",
                 paramLabel = "NETWORK",
-                description = "Works from these addresses only: 198.18.0.0/24.")
+                description = "Accept the token only from this network, such as 192.0.2.0/24.")
         private String cidr = "";
 
         @Mixin private OutputOptions output = new OutputOptions();
@@ -123,11 +128,15 @@ final class TokenCommand extends CommandGroup {
             Output out = output.out();
             if (max < 0 || rate < 0) {
                 throw new CliException(
-                        ExitCode.USAGE, "cannot create token: --max or --rate is below 0", "");
+                        ExitCode.USAGE,
+                        "cannot create token: --max and --rate must not be negative",
+                        "");
             }
             if (uses < 1) {
                 throw new CliException(
-                        ExitCode.USAGE, "cannot create token: --uses " + uses + " is below 1", "");
+                        ExitCode.USAGE,
+                        "cannot create token: --uses is " + uses + ", but must be at least 1",
+                        "");
             }
             var request =
                     CreateTokenRequest.newBuilder()
@@ -154,7 +163,7 @@ final class TokenCommand extends CommandGroup {
 
     @Command(
             name = "list",
-            description = "Lists tokens, without their secrets.",
+            description = "List join tokens, without their secrets.",
             footerHeading = "%nExamples:%n",
             footer = {"  davit token list"})
     static final class ListTokens implements Callable<Integer> {
@@ -194,7 +203,7 @@ final class TokenCommand extends CommandGroup {
                                 token.getPool().isEmpty()
                                         ? token.getUses() + "/" + token.getMaxUses()
                                         : token.getMembers() + "/" + token.getMaxMembers(),
-                                token.getAutoApprove() ? "automatic" : "by a person",
+                                token.getAutoApprove() ? "automatic" : "manual",
                                 token.getRolesCount() == 0
                                         ? "any"
                                         : String.join(",", token.getRolesList()),
@@ -211,21 +220,26 @@ final class TokenCommand extends CommandGroup {
                             "ROLES",
                             "CLUSTER",
                             "FROM",
-                            "MADE BY"),
+                            "CREATED BY"),
                     rows);
         }
     }
 
     @Command(
             name = "revoke",
-            description = "Ends a token; hosts that enrolled with it stay.",
+            description = {
+                "Revoke a join token.",
+                "Hosts that already enrolled with it stay enrolled."
+            },
             footerHeading = "%nExamples:%n",
             footer = {"  davit token revoke abcdefghij"})
     static final class Revoke implements Callable<Integer> {
 
         @Parameters(
                 paramLabel = "ID",
-                description = "The 10 characters behind dvt1. (not the whole token).")
+                description =
+                        "The token's ID from davit token list. This is the 10 characters after"
+                                + " \"dvt1.\", not the whole token.")
         private String id = "";
 
         @Mixin private OutputOptions output = new OutputOptions();
@@ -246,7 +260,7 @@ final class TokenCommand extends CommandGroup {
             out.line("token " + token.getId() + " is revoked");
             if (!token.getPool().isEmpty()) {
                 out.line(
-                        "Its %d hosts stay, and whoever was one knows the agent token of cluster %s. To rotate that, too: davit apply -f FILE --rotate-credentials"
+                        "Its %d hosts stay enrolled. Current and former pool members know the K3s agent token of cluster %s. To rotate it, run: davit apply -f FILE --rotate-credentials"
                                 .formatted(
                                         token.getMembers(),
                                         token.getPool()

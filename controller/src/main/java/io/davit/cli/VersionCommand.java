@@ -15,12 +15,16 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "version",
-        description = "Shows the versions of this command and the controller.",
+        description = "Show the client, controller and agent versions.",
         footerHeading = "%nExamples:%n",
         footer = {"  davit version", "  davit version --client"})
 final class VersionCommand implements Callable<Integer> {
 
-    @Option(names = "--client", description = "Does not ask the controller.")
+    @Option(
+            names = "--client",
+            description =
+                    "Show only the version of this command, without calling the controller. Same as"
+                            + " davit --version.")
     private boolean clientOnly;
 
     @Mixin private OutputOptions output = new OutputOptions();

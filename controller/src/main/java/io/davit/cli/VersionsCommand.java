@@ -11,10 +11,12 @@ import picocli.CommandLine.Mixin;
 /** Which versions a cluster may have. */
 @Command(
         name = "versions",
-        description =
-                "Lists K3s versions by channel and minor version, each with the etcd that goes with"
-                        + " it, and who says so since when. Reads the newest 300 releases; a spec"
-                        + " can also name an older one.",
+        description = {
+            "List the available K3s and etcd versions.",
+            "Lists K3s versions by channel and minor version, each with its matching etcd version,"
+                    + " and shows the source and age of this information. Reads the newest 300"
+                    + " releases; a spec can also use an older one. Alias: davit releases."
+        },
         footerHeading = "%nExamples:%n",
         footer = {"  davit versions", "  davit versions -o json"})
 final class VersionsCommand implements Callable<Integer> {

@@ -34,7 +34,7 @@ final class WrongArguments implements IParameterExceptionHandler {
         }
         boolean onlyGroups = !(command.userObject() instanceof Callable);
         if (onlyGroups && !command.subcommands().isEmpty()) {
-            return "a command is missing: " + String.join(", ", commands(command));
+            return "missing subcommand; expected one of " + String.join(", ", commands(command));
         }
         if (wrong.getArgSpec() == null || wrong.getValue() == null) {
             return String.valueOf(wrong.getMessage());
@@ -76,7 +76,7 @@ final class WrongArguments implements IParameterExceptionHandler {
                                     ? "; one of " + String.join(", ", commands(command))
                                     : hint);
         }
-        return "\"" + shown + "\" is one argument too many";
+        return "unexpected argument \"" + shown + "\"";
     }
 
     private static List<String> commands(CommandSpec command) {

@@ -111,8 +111,10 @@ public final class Connection implements AutoCloseable {
         if (colon < 1 || !credential.address().substring(colon + 1).matches("\\d{1,5}")) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "cannot connect to \"" + credential.address() + "\": it is not host:port",
-                    "mend the file address in the credential's folder");
+                    "invalid controller address \""
+                            + credential.address()
+                            + "\": expected HOST:PORT",
+                    "fix the file named \"address\" in the credential directory");
         }
         String host = credential.address().substring(0, colon);
         int port = Integer.parseInt(credential.address().substring(colon + 1));
@@ -147,8 +149,8 @@ public final class Connection implements AutoCloseable {
             throw new CliException(
                     ExitCode.USAGE,
                     "cannot use the credential: " + e.getMessage(),
-                    "davit doctor looks at it; a new one, on the controller's host: davit admin new"
-                            + " NAME");
+                    "run davit doctor to check it, or create a new credential with davit admin new"
+                            + " NAME on the controller machine");
         }
     }
 
@@ -157,8 +159,8 @@ public final class Connection implements AutoCloseable {
         if (!Files.exists(socket)) {
             throw new CliException(
                     ExitCode.UNREACHABLE,
-                    "cannot reach the controller at " + socket + ": there is no such socket",
-                    "run this as root on the controller's host, while davit serve runs there");
+                    "cannot reach the controller at " + socket + ": the socket does not exist",
+                    "run this as root on the controller machine while the controller is running");
         }
         var threads = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
         ManagedChannel channel =

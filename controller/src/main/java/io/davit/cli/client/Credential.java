@@ -59,14 +59,14 @@ public record Credential(
         } catch (NoSuchFileException e) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "cannot read credential " + folder + ": there is no " + e.getFile(),
-                    "make one on the controller's host with davit admin new NAME, or ask an admin (davit credential request), or name its folder in $%s"
+                    "cannot read credential " + folder + ": " + e.getFile() + " does not exist",
+                    "run davit admin new NAME on the controller machine, or request a credential with davit credential request; to use an existing one, run davit context add or set %s"
                             .formatted(VARIABLE));
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.USAGE,
                     "cannot read credential " + folder + ": " + e,
-                    "see whose the files are; davit doctor looks at them");
+                    "check the owner and the permissions of the files, or run davit doctor");
         }
     }
 

@@ -10,8 +10,8 @@ import javax.net.ssl.SSLException;
 public final class Refusals {
 
     private static final String UNREACHABLE =
-            "davit doctor looks for what is in the way; on the controller's host: systemctl status"
-                    + " davit";
+            "run davit doctor to find the cause, or systemctl status davit on the controller"
+                    + " machine";
 
     private Refusals() {}
 
@@ -23,18 +23,20 @@ public final class Refusals {
             case DEADLINE_EXCEEDED ->
                     new CliException(
                             ExitCode.UNREACHABLE,
-                            "cannot reach the controller at " + address + ": no answer in time",
+                            "cannot reach the controller at " + address + ": the request timed out",
                             UNREACHABLE);
             case UNAUTHENTICATED ->
                     new CliException(
                             ExitCode.FAILED,
                             "the controller does not accept this credential: " + said,
-                            "as root on the controller's host: davit admin new NAME");
+                            "to create a new credential, run davit admin new NAME as root on the"
+                                    + " controller machine");
             case UNIMPLEMENTED ->
                     new CliException(
                             ExitCode.FAILED,
-                            "the controller at " + address + " does not know this call",
-                            "use the davit command of the controller's version (davit version)");
+                            "the controller at " + address + " does not support this request",
+                            "use the same version of davit as the controller; run davit version to"
+                                    + " compare them");
             case OK,
                     UNKNOWN,
                     INVALID_ARGUMENT,
@@ -66,9 +68,9 @@ public final class Refusals {
         if (tls) {
             return new CliException(
                     ExitCode.FAILED,
-                    "cannot talk to " + address + ": TLS failed: " + deepest,
-                    "the credential is not this controller's, or was made by an older one: davit"
-                            + " admin new NAME");
+                    "cannot connect to " + address + ": TLS failed: " + deepest,
+                    "the credential belongs to a different or an earlier controller; check davit"
+                        + " context current, or create a new credential with davit admin new NAME");
         }
         return new CliException(
                 ExitCode.UNREACHABLE,
@@ -79,13 +81,13 @@ public final class Refusals {
     /** What to type next, where the controller has not said it. */
     private static String next(Status.Code code) {
         return switch (code) {
-            case NOT_FOUND -> "davit clusters, davit hosts and davit operations list what there is";
+            case NOT_FOUND -> "check the name with davit clusters, davit hosts or davit operations";
             case PERMISSION_DENIED ->
-                    "an admin's credential is needed; as root on the controller's host: davit admin"
-                            + " new NAME";
+                    "use an admin's credential; to create one, run davit admin new NAME as root on"
+                            + " the controller machine";
             case RESOURCE_EXHAUSTED, ABORTED -> "try again in a moment";
             case UNKNOWN, INTERNAL, DATA_LOSS ->
-                    "the controller's log says more, on its host: journalctl -u davit -n 50";
+                    "for details, run journalctl -u davit -n 50 on the controller machine";
             case OK,
                     CANCELLED,
                     INVALID_ARGUMENT,

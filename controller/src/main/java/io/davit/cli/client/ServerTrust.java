@@ -39,7 +39,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
         try {
             return new ServerTrust(JavaTls.trusting(roots), List.copyOf(roots), address, checked);
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException("its ca.crt cannot be used: " + e.getMessage(), e);
+            throw new IllegalArgumentException("ca.crt is invalid: " + e.getMessage(), e);
         }
     }
 
@@ -63,7 +63,8 @@ final class ServerTrust extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type)
             throws CertificateException {
-        throw new CertificateException("nobody says which host this is");
+        throw new CertificateException(
+                "cannot verify the certificate without the server's host name");
     }
 
     @Override
@@ -81,7 +82,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)
             throws CertificateException {
-        throw new CertificateException("a command accepts no connections");
+        throw new CertificateException("the davit command does not accept connections");
     }
 
     @Override

@@ -71,9 +71,9 @@ public final class ControllerDoctor {
                         ? DoctorFinding.ok("user", "root")
                         : DoctorFinding.warn(
                                 "user",
-                                "not root: who holds a port, and the configuration, may not be"
-                                        + " seen",
-                                "sudo davit doctor controller"));
+                                "not root, so the port owners and the configuration may be"
+                                        + " unreadable",
+                                "run sudo davit doctor controller"));
     }
 
     private void system() {
@@ -85,8 +85,8 @@ public final class ControllerDoctor {
                         ? DoctorFinding.ok("OS", id + " " + version)
                         : DoctorFinding.warn(
                                 "OS",
-                                (id + " " + version).strip() + " was never tried",
-                                "tried were " + HostNeeds.SYSTEMS_TEXT));
+                                (id + " " + version).strip() + " is not a supported OS",
+                                "use one of " + HostNeeds.SYSTEMS_TEXT));
     }
 
     private void systemd() throws InterruptedException {
@@ -96,14 +96,15 @@ public final class ControllerDoctor {
             found.add(
                     DoctorFinding.fail(
                             "systemd",
-                            "it does not run this machine",
-                            "install.sh --controller needs it; take a machine that systemd runs"));
+                            "not running on this machine",
+                            "use a machine that boots with systemd; install.sh --controller"
+                                    + " requires it"));
         } else if (number < HostNeeds.SYSTEMD) {
             found.add(
                     DoctorFinding.fail(
                             "systemd",
                             number + " is too old",
-                            HostNeeds.SYSTEMD + " or newer is needed: upgrade the OS"));
+                            HostNeeds.SYSTEMD + " or newer is required; upgrade the OS"));
         } else {
             found.add(DoctorFinding.ok("systemd", String.valueOf(number)));
         }
@@ -118,8 +119,8 @@ public final class ControllerDoctor {
                         ? DoctorFinding.ok("memory", said)
                         : DoctorFinding.warn(
                                 "memory",
-                                said + "; the controller takes up to 1 GiB",
-                                "give the machine 1 GiB or more"));
+                                said + "; the controller uses up to 1 GiB",
+                                "give the machine at least 1 GiB of memory"));
     }
 
     private void clock() throws InterruptedException {
@@ -129,21 +130,23 @@ public final class ControllerDoctor {
                         .strip();
         found.add(
                 synchronised.equals("yes")
-                        ? DoctorFinding.ok("clock", "synchronised")
+                        ? DoctorFinding.ok("clock", "synchronized")
                         : DoctorFinding.warn(
                                 "clock",
                                 synchronised.equals("no")
-                                        ? "nothing keeps it right"
-                                        : "timedatectl does not say whether it is kept right",
-                                "hosts that differ by more than 30 s are refused: apt-get install"
-                                        + " systemd-timesyncd, or chrony"));
+                                        ? "not synchronized"
+                                        : "timedatectl does not report whether the clock is"
+                                                + " synchronized",
+                                "install systemd-timesyncd or chrony; hosts whose clocks differ by"
+                                        + " more than 30 s are refused"));
     }
 
     private Optional<ControllerConfig> config() {
         if (!machine.exists(configFile.toString())) {
             found.add(
                     DoctorFinding.ok(
-                            "configuration", "none yet; next: davit init --name " + hostname()));
+                            "configuration",
+                            "not created yet; next: davit init --name " + hostname()));
             return Optional.empty();
         }
         try {
@@ -156,7 +159,7 @@ public final class ControllerDoctor {
                     DoctorFinding.fail(
                             "configuration",
                             String.valueOf(e.getMessage()).replace("\n", "; "),
-                            "mend " + configFile + ", then: systemctl restart davit"));
+                            "fix " + configFile + ", then run systemctl restart davit"));
         } catch (IOException e) {
             found.add(
                     DoctorFinding.fail(
@@ -174,14 +177,15 @@ public final class ControllerDoctor {
             found.add(
                     DoctorFinding.fail(
                             "key file",
-                            "there is no " + file,
-                            "without it no secret can be read: davit restore FILE, from a backup"));
+                            file + " does not exist",
+                            "the controller cannot decrypt its secrets without it; restore a backup"
+                                    + " with davit restore FILE"));
         } else if ((mode.get() & 077) != 0) {
             found.add(
                     DoctorFinding.fail(
                             "key file",
-                            "others may read " + file + " (%o)".formatted(mode.get()),
-                            "chmod 0600 " + file));
+                            "other users can read " + file + " (mode %o)".formatted(mode.get()),
+                            "run chmod 0600 " + file));
         } else {
             found.add(DoctorFinding.ok("key file", file));
         }
@@ -198,33 +202,36 @@ public final class ControllerDoctor {
                 found.add(
                         DoctorFinding.fail(
                                 "disk",
-                                said + ": a reboot empties it",
-                                "keep the state on a disk: davit init --state DIR"));
+                                said + ": this file system is erased at each reboot",
+                                "store the state on a persistent disk with davit init --state"
+                                        + " DIR"));
             } else if (REMOTE.contains(disk.type())) {
                 found.add(
                         DoctorFinding.fail(
                                 "disk",
-                                "%s: the state's database may break on a network's file system"
+                                "%s: a network file system can corrupt the controller's database"
                                         .formatted(said),
-                                "keep the state on a local disk: davit init --state DIR"));
+                                "store the state on a local disk with davit init --state DIR"));
             } else if (disk.freeBytes() < LEAST_DISK) {
                 found.add(
                         DoctorFinding.fail(
-                                "disk", said, "make room: 5 GiB hold some K3s versions"));
+                                "disk",
+                                said,
+                                "free up space; 5 GiB is enough for several K3s versions"));
             } else if (disk.freeBytes() < GOOD_DISK) {
                 found.add(
                         DoctorFinding.warn(
                                 "disk",
                                 said,
-                                "each K3s version takes about 300 MB for each architecture; davit"
-                                        + " artifacts remove --unused makes room"));
+                                "each K3s version uses about 300 MB per architecture; free up space"
+                                        + " with davit artifacts remove --unused"));
             } else {
                 found.add(DoctorFinding.ok("disk", said));
             }
         } catch (IOException e) {
             found.add(
                     DoctorFinding.fail(
-                            "disk", "cannot look at " + state + ": " + e.getMessage(), ""));
+                            "disk", "cannot check " + state + ": " + e.getMessage(), ""));
         }
     }
 
@@ -242,22 +249,23 @@ public final class ControllerDoctor {
                 found.add(
                         DoctorFinding.warn(
                                 what,
-                                "cannot be resolved here",
-                                "agents and operators look it up: put it into DNS, or give an"
-                                        + " address to davit init --name"));
+                                "does not resolve on this machine",
+                                "add the name to DNS so that agents and operators can resolve it,"
+                                        + " or pass an IP address to davit init --name"));
             } else if (addresses.stream().allMatch(address -> address.startsWith("127."))) {
                 found.add(
                         DoctorFinding.warn(
                                 what,
-                                "leads to " + String.join(", ", addresses),
-                                "no other machine reaches that: see /etc/hosts"));
+                                "resolves to " + String.join(", ", addresses),
+                                "other machines cannot reach a loopback address; check"
+                                        + " /etc/hosts"));
             } else if (addresses.stream().noneMatch(own::contains)) {
                 found.add(
                         DoctorFinding.warn(
                                 what,
-                                "leads to %s, which no interface of this machine has"
+                                "resolves to %s, which is not an address of this machine"
                                         .formatted(String.join(", ", addresses)),
-                                "right behind an address translation; else mend DNS"));
+                                "fix the DNS record, unless the controller is behind NAT"));
             } else {
                 found.add(DoctorFinding.ok(what, String.join(", ", addresses)));
             }
@@ -281,7 +289,7 @@ public final class ControllerDoctor {
         for (var port : ports.entrySet()) {
             String what = "port " + port.getKey();
             if (!listens(port.getKey())) {
-                found.add(DoctorFinding.ok(what, "free, for " + port.getValue()));
+                found.add(DoctorFinding.ok(what, "available for " + port.getValue()));
                 continue;
             }
             Matcher users =
@@ -292,18 +300,19 @@ public final class ControllerDoctor {
                 found.add(
                         DoctorFinding.warn(
                                 what,
-                                "is taken, and who has it cannot be seen",
-                                "as root: ss -ltnp sport = :" + port.getKey()));
+                                "in use by an unknown process",
+                                "to find the process, run as root: ss -ltnp sport = :"
+                                        + port.getKey()));
             } else if (users.group(2).equals(own)) {
                 found.add(
                         DoctorFinding.ok(
-                                what, "held by davit (pid " + own + "), for " + port.getValue()));
+                                what, "in use by davit (pid " + own + ") for " + port.getValue()));
             } else {
                 found.add(
                         DoctorFinding.fail(
                                 what,
-                                "is taken by %s (pid %s)".formatted(users.group(1), users.group(2)),
-                                "stop that program, or give %s another port in %s (listen.%s)"
+                                "in use by %s (pid %s)".formatted(users.group(1), users.group(2)),
+                                "stop that program, or choose another port for %s in %s (listen.%s)"
                                         .formatted(port.getValue(), configFile, port.getValue())));
             }
         }
@@ -331,15 +340,15 @@ public final class ControllerDoctor {
     private void service(Optional<ControllerConfig> config) throws InterruptedException {
         String state = unit("ActiveState");
         if (state.equals("active")) {
-            found.add(DoctorFinding.ok("service", "davit runs"));
+            found.add(DoctorFinding.ok("service", "davit is running"));
         } else if (config.isPresent()) {
             found.add(
                     DoctorFinding.warn(
                             "service",
-                            "davit does not run (" + (state.isEmpty() ? "unknown" : state) + ")",
+                            "davit is not running (" + (state.isEmpty() ? "unknown" : state) + ")",
                             state.equals("failed")
-                                    ? "journalctl -u davit -n 50"
-                                    : "systemctl enable --now davit"));
+                                    ? "run journalctl -u davit -n 50"
+                                    : "run systemctl enable --now davit"));
         }
     }
 }

@@ -21,7 +21,7 @@ import java.util.Optional;
 public final class OperatorDoctor {
 
     private static final Duration SOON = Duration.ofDays(14);
-    private static final String NEW_ONE = "on the controller's host: davit admin new NAME";
+    private static final String NEW_ONE = "run davit admin new NAME on the controller machine";
 
     private final Surroundings machine;
     private final Controller controller;
@@ -85,11 +85,14 @@ public final class OperatorDoctor {
         int mode = machine.mode(key).orElse(0);
         found.add(
                 (mode & 077) == 0
-                        ? DoctorFinding.ok("key", "its owner's alone")
+                        ? DoctorFinding.ok("key", "readable only by its owner")
                         : DoctorFinding.fail(
                                 "key",
-                                "others may read %s (%o)".formatted(key, mode),
-                                "chmod 0600 " + key + "; make a new credential if they did"));
+                                "other users can read %s (mode %o)".formatted(key, mode),
+                                "run chmod 0600 "
+                                        + key
+                                        + "; replace the credential if the key may have been"
+                                        + " copied"));
     }
 
     private void certificate(Credential credential) {
@@ -105,18 +108,20 @@ public final class OperatorDoctor {
         Instant end = leaf.getNotAfter().toInstant();
         Duration left = Duration.between(clock.instant(), end);
         if (left.isNegative()) {
-            found.add(DoctorFinding.fail("certificate", "ended " + end, NEW_ONE));
+            found.add(DoctorFinding.fail("certificate", "expired at " + end, NEW_ONE));
         } else if (clock.instant().isBefore(leaf.getNotBefore().toInstant())) {
             found.add(
                     DoctorFinding.fail(
                             "certificate",
-                            "begins %s, after this clock's now"
+                            "not valid until %s, which is in the future for this machine's clock"
                                     .formatted(leaf.getNotBefore().toInstant()),
-                            "set the clock of this machine"));
+                            "correct the clock of this machine"));
         } else if (left.compareTo(SOON) < 0) {
             found.add(
                     DoctorFinding.warn(
-                            "certificate", "ends in " + left.toDays() + " days, " + end, NEW_ONE));
+                            "certificate",
+                            "expires in " + left.toDays() + " days, at " + end,
+                            NEW_ONE));
         } else {
             found.add(DoctorFinding.ok("certificate", left.toDays() + " days left, until " + end));
         }
@@ -129,9 +134,9 @@ public final class OperatorDoctor {
                 addresses.isEmpty()
                         ? DoctorFinding.fail(
                                 "name " + host,
-                                "cannot be resolved",
-                                "put it into DNS or /etc/hosts; the controller's certificate holds"
-                                        + " for this name")
+                                "does not resolve",
+                                "add this name to DNS or /etc/hosts; the controller's certificate"
+                                        + " is issued for it")
                         : DoctorFinding.ok("name " + host, String.join(", ", addresses)));
     }
 
@@ -145,18 +150,18 @@ public final class OperatorDoctor {
             return;
         }
         Instant after = clock.instant();
-        found.add(DoctorFinding.ok("controller", credential.address() + " answers"));
+        found.add(DoctorFinding.ok("controller", credential.address() + " responds"));
         if (answer.hasNow()) {
             clock(answer, before, after);
         }
         found.add(
                 answer.getVersion().equals(version)
-                        ? DoctorFinding.ok("version", version + " here and there")
+                        ? DoctorFinding.ok("version", version + " on the client and the controller")
                         : DoctorFinding.warn(
                                 "version",
-                                "this is %s, the controller %s"
+                                "the client is %s, but the controller is %s"
                                         .formatted(version, answer.getVersion()),
-                                "use the davit command of the controller's version"));
+                                "use the same version of davit as the controller"));
     }
 
     /** Against the middle of the question: the answer was made somewhere in it. */
@@ -166,11 +171,11 @@ public final class OperatorDoctor {
         var middle = before.plus(Duration.between(before, after).dividedBy(2));
         Duration offset = Duration.between(theirs, middle);
         String said =
-                "%.1f s %s the controller's"
+                "%.1f s %s the controller's clock"
                         .formatted(
                                 offset.abs().toMillis() / 1000.0,
                                 offset.isNegative() ? "behind" : "ahead of");
-        String remedy = "run a time service on both: systemd-timesyncd, or chrony";
+        String remedy = "run systemd-timesyncd or chrony on both machines";
         if (offset.abs().compareTo(HostNeeds.CLOCK_LIMIT) > 0) {
             found.add(DoctorFinding.fail("clock", said, remedy));
         } else if (offset.abs().compareTo(HostNeeds.CLOCK_WARNING) > 0) {
@@ -188,7 +193,7 @@ public final class OperatorDoctor {
                 DoctorFinding.ok(
                         "terminal",
                         able
-                                ? term + (colours ? "" : ", without colours (NO_COLOR)")
-                                : "plain: apply prints a line for each change"));
+                                ? term + (colours ? "" : ", without colors (NO_COLOR)")
+                                : "basic terminal; davit apply prints progress as plain lines"));
     }
 }

@@ -79,7 +79,7 @@ public final class ThisMachine implements Surroundings {
         while (!Files.isDirectory(there)) {
             Path above = there.getParent();
             if (above == null) {
-                throw new IOException("there is no directory above " + directory);
+                throw new IOException("no parent directory of " + directory + " exists");
             }
             there = above;
         }

@@ -63,7 +63,7 @@ public final class SafePath {
             Path there = at.resolve(next);
             if (Files.isSymbolicLink(there)) {
                 if (++links > MOST_LINKS) {
-                    throw new IOException("too many links");
+                    throw new IOException("too many levels of symbolic links");
                 }
                 Path target = Files.readSymbolicLink(there);
                 at = target.isAbsolute() ? target.getRoot() : at;
@@ -80,7 +80,10 @@ public final class SafePath {
         var rest = List.copyOf(left);
         if (rest.isEmpty() || rest.contains(Path.of(".."))) {
             throw new IOException(
-                    named + (rest.isEmpty() ? " is a folder" : " leads up again below " + at));
+                    named
+                            + (rest.isEmpty()
+                                    ? " is a directory"
+                                    : " must not contain \"..\" below " + at));
         }
         return new SafePath(
                 at, rest.subList(0, rest.size() - 1), rest.get(rest.size() - 1).toString());

@@ -30,7 +30,8 @@ public record Access(String server, String caPem, String certificatePem, Secret 
         if (entry.isPresent() && entry.get().get(key) instanceof Map<?, ?> inner) {
             return inner;
         }
-        throw new UnreadableKubeconfigException(0, "it has no " + key + " " + name);
+        throw new UnreadableKubeconfigException(
+                0, "the kubeconfig has no " + key + " named " + name);
     }
 
     private static String text(Map<?, ?> map, String key) throws UnreadableKubeconfigException {

@@ -64,8 +64,9 @@ public final class EndpointCheck {
             lookUp(server.getHost(), end);
         } catch (UnknownHostException | TimeoutException e) {
             return Finding.cannot(
-                    "cannot find " + server.getHost() + ": this machine knows no such name",
-                    "add it to your DNS or /etc/hosts; on the cluster's hosts it may be known");
+                    "cannot resolve " + server.getHost() + " on this machine",
+                    "add the name to your DNS or /etc/hosts; it may resolve only on the cluster's"
+                            + " hosts");
         }
         try (var client = client(access)) {
             try {
@@ -84,7 +85,7 @@ public final class EndpointCheck {
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             return Finding.cannot(
                     "cannot use the kubeconfig's certificate: " + e.getMessage(),
-                    "make a new one with this command");
+                    "run davit kubeconfig again");
         }
     }
 
@@ -130,7 +131,7 @@ public final class EndpointCheck {
         try {
             return answer.get(Math.max(1, end - System.nanoTime()), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw new HttpTimeoutException("no whole answer in time");
+            throw new HttpTimeoutException("the response timed out");
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
         } finally {
@@ -142,17 +143,21 @@ public final class EndpointCheck {
         return switch (status) {
             case 401 ->
                     Finding.cannot(
-                            "cannot log in at " + server + ": it answers 401 to the certificate",
-                            "is another cluster at this address, or is a clock wrong?");
+                            "cannot authenticate to "
+                                    + server
+                                    + ": the server rejected the certificate (HTTP 401)",
+                            "check that this address belongs to the cluster and that the clocks are"
+                                    + " correct");
             case 403 ->
                     Finding.cannot(
-                            "cannot read /readyz at %s: it answers 403, the certificate has no rights"
+                            "cannot read /readyz at %s: the user has no permission (HTTP 403)"
                                     .formatted(server),
-                            "is system:masters restricted by an authorizer of yours?");
+                            "check whether a custom authorizer restricts this user or"
+                                    + " system:masters");
             default ->
                     Finding.cannot(
-                            "cannot use the API at " + server + " yet: it answers " + status,
-                            "see davit status; while a server starts this is usual");
+                            "the API at " + server + " is not ready: HTTP " + status,
+                            "run davit status; this is normal while a server starts");
         };
     }
 
@@ -170,28 +175,28 @@ public final class EndpointCheck {
         if (certificate
                 && (lower.contains("no name matching") || lower.contains("subject alternative"))) {
             return Finding.cannot(
-                    "cannot trust " + server + ": its certificate is for other names: " + deepest,
-                    "is this the cluster's own address? Endpoint names belong into"
-                            + " spec.endpoint.names");
+                    "cannot verify " + server + ": its certificate is for other names: " + deepest,
+                    "check that this is the cluster's address, and that spec.endpoint.names lists"
+                            + " it");
         }
         if (tls) {
             return Finding.cannot(
-                    "cannot talk TLS with " + server + ": " + deepest,
-                    "is another cluster, or something else, at this address?");
+                    "TLS handshake with " + server + " failed: " + deepest,
+                    "check whether another cluster or service uses this address");
         }
         if (failure instanceof HttpTimeoutException) {
             return Finding.cannot(
-                    "cannot reach " + server + ": no answer in time",
-                    "is there a firewall or no route between this machine and the cluster?");
+                    "cannot reach " + server + ": the request timed out",
+                    "check the firewalls and routes between this machine and the cluster");
         }
         if (failure instanceof ConnectException) {
             return Finding.cannot(
                     "cannot connect to %s: %s"
                             .formatted(server, deepest.isEmpty() ? "refused" : deepest),
-                    "see davit status; or is it reachable from another network only?");
+                    "run davit status, and check that the endpoint is reachable from this network");
         }
         return Finding.cannot(
                 "cannot read from " + server + ": " + (deepest.isEmpty() ? "closed" : deepest),
-                "see davit status");
+                "run davit status");
     }
 }

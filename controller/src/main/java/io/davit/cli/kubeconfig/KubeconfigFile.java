@@ -117,7 +117,7 @@ public final class KubeconfigFile {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
         } catch (CharacterCodingException e) {
-            throw new UnreadableKubeconfigException(0, "it is not UTF-8");
+            throw new UnreadableKubeconfigException(0, "the file is not UTF-8");
         }
     }
 

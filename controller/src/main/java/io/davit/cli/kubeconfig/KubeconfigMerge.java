@@ -67,7 +67,7 @@ public final class KubeconfigMerge {
             }
         }
         throw new UnreadableKubeconfigException(
-                0, "it holds something that cannot be written back as it was");
+                0, "the file contains YAML that cannot be rewritten without changing its meaning");
     }
 
     /** Refuses what no kubeconfig can be put into. */

@@ -37,12 +37,12 @@ final class KubeconfigYaml {
         try {
             Object root = new Load(settings(false)).loadFromString(text);
             if (!(root instanceof Map<?, ?> map)) {
-                throw new UnreadableKubeconfigException(1, "it is not a kubeconfig");
+                throw new UnreadableKubeconfigException(1, "the file is not a kubeconfig");
             }
             Object kind = map.get("kind");
             if (kind != null && !kind.equals("Config")) {
                 throw new UnreadableKubeconfigException(
-                        1, "it is not a kubeconfig: its kind is " + kind);
+                        1, "the file is not a kubeconfig: its kind is " + kind);
             }
             return map;
         } catch (YamlEngineException e) {
@@ -57,7 +57,7 @@ final class KubeconfigYaml {
                     instanceof MappingNode root) {
                 return root;
             }
-            throw new UnreadableKubeconfigException(1, "it is not a kubeconfig");
+            throw new UnreadableKubeconfigException(1, "the file is not a kubeconfig");
         } catch (YamlEngineException e) {
             throw unreadable(e);
         }

@@ -42,7 +42,7 @@ final class LimitedBody implements BodySubscriber<String> {
                     subscription.cancel();
                 }
                 text.completeExceptionally(
-                        new IOException("the answer is longer than " + most + " bytes"));
+                        new IOException("the response is longer than " + most + " bytes"));
                 return;
             }
             byte[] bytes = new byte[part.remaining()];

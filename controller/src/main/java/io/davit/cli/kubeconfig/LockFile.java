@@ -49,7 +49,7 @@ final class LockFile implements AutoCloseable {
         try {
             Runtime.getRuntime().addShutdownHook(lock.atTheEnd);
         } catch (IllegalStateException e) {
-            throw new IOException("the process is ending", e);
+            throw new IOException("the process is exiting", e);
         }
         try {
             lock.create();
@@ -65,7 +65,7 @@ final class LockFile implements AutoCloseable {
 
     private synchronized void create() throws IOException {
         if (ending) {
-            throw new IOException("the process is ending");
+            throw new IOException("the process is exiting");
         }
         folder.create(name);
         held = true;

@@ -16,11 +16,11 @@ public record ManPage(CommandText command, String version, String date) {
     private static final Map<String, String> FILES =
             Map.of(
                     "~/.config/davit/credential/",
-                    "the operator's credential: operator.key, operator.crt, ca.crt, address",
+                    "The default credential: operator.key, operator.crt, ca.crt and address.",
                     "/etc/davit/controller.yaml",
-                    "the controller's configuration, on its host",
+                    "The controller's configuration, on the controller machine.",
                     "/var/lib/davit/controller/",
-                    "the controller's state, on its host");
+                    "The controller's state, on the controller machine.");
 
     /** "davit-token-create", as its file is called without the section. */
     public String name() {
@@ -108,8 +108,8 @@ public record ManPage(CommandText command, String version, String date) {
 
     private static void environment(StringBuilder page) {
         section(page, "ENVIRONMENT");
-        term(page, "\\fBDAVIT_CREDENTIAL\\fR", "Folder of the operator's credential.");
-        term(page, "\\fBNO_COLOR\\fR", "Set to anything: no colours.");
+        term(page, "\\fBDAVIT_CREDENTIAL\\fR", "The directory of the credential to use.");
+        term(page, "\\fBNO_COLOR\\fR", "Disables colors if it is set.");
     }
 
     private static void files(StringBuilder page) {
