@@ -1,6 +1,9 @@
 package io.davit.cli;
 
+import io.davit.cli.client.CliException;
 import io.davit.cli.client.Connection;
+import io.davit.cli.client.ExitCode;
+import io.davit.cli.client.Invocation;
 import io.davit.controller.serve.ControllerConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,9 +25,28 @@ final class AdminDoor {
                             + " context is selected; otherwise your credential is used).")
     private Optional<Path> socket = Optional.empty();
 
+    private final Path defaultSocket;
+
+    AdminDoor() {
+        this(ControllerConfig.DEFAULT_SOCKET);
+    }
+
+    AdminDoor(Path defaultSocket) {
+        this.defaultSocket = defaultSocket;
+    }
+
     <A> A ask(Function<Connection, A> asRoot, Function<Connection, A> asAdmin) {
-        Path local = socket.orElse(ControllerConfig.DEFAULT_SOCKET);
-        if (socket.isEmpty() && !Files.exists(local)) {
+        Path local = socket.orElse(defaultSocket);
+        if (socket.isPresent() && Invocation.current().context().isPresent()) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "cannot combine --socket with --context",
+                    "omit one of the two options");
+        }
+        // a selected context may belong to a different controller than the one on this machine
+        if (socket.isEmpty()
+                && (!Files.exists(local)
+                        || Invocation.current().selection().context().isPresent())) {
             return ControllerCall.controller(asAdmin);
         }
         try (Connection connection = Connection.local(local)) {

@@ -36,11 +36,13 @@ final class AdoptCommand implements Callable<Integer> {
     @Option(names = "--confirm", description = "End adopt mode. The controller restarts.")
     private boolean confirm;
 
-    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask for confirmation.")
     private boolean yes;
 
     @Option(
-            names = "--without",
+            names = {"--unreachable", "--without"},
             paramLabel = "HOST",
             arity = "1..*",
             description = "Do not wait for these offline hosts.")

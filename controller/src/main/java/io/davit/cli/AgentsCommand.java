@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,7 +65,8 @@ final class AgentsCommand implements Callable<Integer> {
             },
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
-                "0:all selected agents run the target version, or --dry-run succeeded",
+                "0:all selected agents run the target version",
+                "2:--dry-run found agents to upgrade",
                 "3:the upgrade was refused, did not complete, or exceeded --timeout",
                 "64:invalid command line",
                 "69:the controller is unreachable"
@@ -99,22 +101,39 @@ final class AgentsCommand implements Callable<Integer> {
                 description = "Also retry hosts that rolled back from this build before.")
         private boolean again;
 
-        @Option(names = "--yes", description = "Do not ask for confirmation.")
+        @Option(
+                names = {"-y", "--yes"},
+                description = "Do not ask for confirmation.")
         private boolean yes;
+
+        @Option(
+                names = "--dry-run",
+                description = "Show which agents would be upgraded, and change nothing.")
+        private boolean dryRun;
+
+        @Option(
+                names = "--timeout",
+                paramLabel = "DURATION",
+                description =
+                        "Stop waiting after this time, such as 10m (default: no limit). The upgrade"
+                                + " continues.")
+        private Optional<String> timeout = Optional.empty();
 
         @Mixin private OutputOptions output = new OutputOptions();
 
         @Override
         public Integer call() {
             Output out = output.out();
+            timeout.ifPresent(Times::parse); // fail before anything starts
             try (Connection controller = Connection.usual()) {
                 var request =
                         UpgradeAgentsRequest.newBuilder()
                                 .addAllHosts(hosts)
                                 .setVersion(version)
                                 .setAgain(again)
+                                .setDryRun(dryRun)
                                 .build();
-                if (!yes) {
+                if (!yes && !dryRun) {
                     var would = ask(controller, request.toBuilder().setDryRun(true).build());
                     if (would.hasUpgrade() && !approved(out, would)) {
                         return ExitCode.FAILED;
@@ -131,7 +150,14 @@ final class AgentsCommand implements Callable<Integer> {
                             () -> out.line("Nothing to do: all agents already run this version."));
                     return ExitCode.OK;
                 }
-                return new AgentsWatch(out, controller).until(answer.getUpgrade().getId());
+                if (dryRun) {
+                    out.show(
+                            answer,
+                            () -> out.line(AgentsText.would(answer.getUpgrade()).stripTrailing()));
+                    return ExitCode.CHANGES;
+                }
+                return new AgentsWatch(out, controller, new Deadline(timeout))
+                        .until(answer.getUpgrade().getId());
             }
         }
 

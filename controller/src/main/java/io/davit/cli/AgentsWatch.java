@@ -28,10 +28,12 @@ final class AgentsWatch {
 
     private final Output out;
     private final Connection controller;
+    private final Deadline deadline;
     private final Map<String, String> told = new HashMap<>();
     private String waited = "";
 
-    AgentsWatch(Output out, Connection controller) {
+    AgentsWatch(Output out, Connection controller, Deadline deadline) {
+        this.deadline = deadline;
         this.out = out;
         this.controller = controller;
     }
@@ -79,6 +81,12 @@ final class AgentsWatch {
                                 .formatted(upgrade, PATIENCE.toSeconds()),
                         "the upgrade continues when the controller is running; check it with davit"
                                 + " agents");
+            }
+            if (deadline.hasPassed()) {
+                throw new CliException(
+                        ExitCode.FAILED,
+                        "timed out waiting for upgrade " + upgrade,
+                        "the upgrade continues; run davit agents to see its progress");
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }

@@ -65,7 +65,10 @@ final class ArtifactsCommand implements Callable<Integer> {
                             a.getVersion().isEmpty() ? "-" : a.getVersion(),
                             a.getArch().isEmpty() ? "-" : a.getArch(),
                             String.format(Locale.ROOT, "%.1f MiB", a.getSizeBytes() / 1048576.0),
-                            a.getSha256().substring(0, Math.min(16, a.getSha256().length())),
+                            out.wide()
+                                    ? a.getSha256()
+                                    : a.getSha256()
+                                            .substring(0, Math.min(16, a.getSha256().length())),
                             Times.relative(a.getSince(), Instant.now()),
                             a.getClustersCount() == 0
                                     ? "-"

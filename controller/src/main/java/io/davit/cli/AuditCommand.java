@@ -5,6 +5,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.davit.cli.client.CliException;
 import io.davit.cli.client.Connection;
 import io.davit.cli.client.ExitCode;
+import io.davit.controller.api.ListLimits;
 import io.davit.proto.operator.v1.AuditEntry;
 import io.davit.proto.operator.v1.ListAuditRequest;
 import io.davit.proto.operator.v1.ListAuditResponse;
@@ -45,10 +46,8 @@ final class AuditCommand extends CommandGroup {
             footer = {"  davit audit tail", "  davit audit tail -n 200"})
     static final class Tail implements Callable<Integer> {
 
-        private static final int MOST_ROWS = 1_000;
-
         @Option(
-                names = {"-n", "--lines"},
+                names = {"-n", "--lines", "--limit"},
                 paramLabel = "COUNT",
                 description = "The number of rows, at most 1,000 (default: ${DEFAULT-VALUE}).",
                 defaultValue = "20")
@@ -70,10 +69,10 @@ final class AuditCommand extends CommandGroup {
                                             "ROW", "TIME", "ACTOR", "SOURCE", "ACTION", "TARGET",
                                             "RESULT"),
                                     answer.getRowsList().stream().map(Tail::row).toList()));
-            if (lines > MOST_ROWS && answer.getRowsCount() == MOST_ROWS) {
+            if (lines > ListLimits.AUDIT_ROWS && answer.getRowsCount() == ListLimits.AUDIT_ROWS) {
                 output.shortened(
-                        "only the newest 1,000 rows are shown; run davit audit export to get all"
-                                + " rows");
+                        "only the newest %d rows are shown; run davit audit export to get all rows"
+                                .formatted(ListLimits.AUDIT_ROWS));
             }
             return ExitCode.OK;
         }

@@ -129,7 +129,7 @@ final class CaCommand implements Callable<Integer> {
     static final class Finish implements Callable<Integer> {
 
         @Option(
-                names = "--yes",
+                names = {"-y", "--yes", "--force"},
                 description =
                         "Finish even if hosts or operators lose access. Restore a host's access"
                             + " with davit token create --for HOST, and an operator's with davit"

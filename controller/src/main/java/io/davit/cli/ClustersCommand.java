@@ -97,7 +97,7 @@ final class ClustersCommand implements Callable<Integer> {
         private Data data = new Data();
 
         @Option(
-                names = "--yes-remove",
+                names = {"-y", "--yes", "--yes-remove"},
                 paramLabel = "NAME",
                 description = "Confirm without a prompt. The value must repeat the cluster's name.")
         private String approved = "";

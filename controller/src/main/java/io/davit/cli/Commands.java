@@ -64,6 +64,7 @@ final class Commands {
                                     Map.entry("admin", AdminCommand.class),
                                     Map.entry("operators", OperatorsCommand.class),
                                     Map.entry("credential", CredentialCommand.class),
+                                    Map.entry("context", ContextCommand.class),
                                     Map.entry("audit", AuditCommand.class))),
                     new Group(
                             "Other commands",

@@ -3,6 +3,7 @@ package io.davit.cli;
 import io.davit.cli.client.CliException;
 import io.davit.cli.client.Credential;
 import io.davit.cli.client.ExitCode;
+import io.davit.cli.client.Invocation;
 import io.davit.common.AtomicFiles;
 import io.davit.common.Csr;
 import io.davit.common.Keys;
@@ -102,7 +103,14 @@ final class CredentialCommand extends CommandGroup {
                 throw cannotWrite(folder, e);
             }
             new Output(command.commandLine().getOut(), Output.Format.text)
-                    .line("the credential is in " + folder + "; test it with davit status");
+                    .line(
+                            "the credential is in "
+                                    + folder
+                                    + "; test it with davit status"
+                                    + Invocation.current()
+                                            .context()
+                                            .map(it -> " --context " + it)
+                                            .orElse(""));
             return ExitCode.OK;
         }
 

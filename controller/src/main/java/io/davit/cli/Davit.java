@@ -2,8 +2,11 @@ package io.davit.cli;
 
 import io.davit.cli.client.CliException;
 import io.davit.cli.client.ExitCode;
+import io.davit.cli.view.SafeText;
 import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
@@ -22,7 +25,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
         exitCodeList = {
             "0:success, or nothing to do",
             "1:internal error in the davit command",
-            "2:the plan has changes (davit plan)",
+            "2:the plan has changes (davit plan, --dry-run)",
             "3:refused, failed or incomplete",
             "64:invalid command line",
             "69:the controller is unreachable"
@@ -46,6 +49,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             "  If something fails, run davit doctor, or davit why CLUSTER.",
             "",
             "Environment:",
+            "  DAVIT_CONTEXT     the context to use (see davit context)",
             "  DAVIT_CREDENTIAL  credential directory (default: ~/.config/davit/credential)",
             "  NO_COLOR          disables colors if it is set"
         })
@@ -55,7 +59,7 @@ public final class Davit {
 
     /** Runs one command and ends the process with its exit code. */
     public static void main(String[] arguments) {
-        if (arguments.length > 0 && arguments[0].equals("serve")) {
+        if (canonical(List.of(arguments)).indexOf("serve") == 0) {
             System.setProperty("davit.log", "INFO");
         } else {
             System.setProperty("java.util.logging.config.class", QuietLogging.class.getName());
@@ -72,13 +76,20 @@ public final class Davit {
 
     /** Reading the options of all subcommands takes longer than most of them do. */
     static CommandLine commandLine(String... arguments) {
-        return commandLine(Commands.neededFor(List.of(arguments)));
+        return commandLine(Commands.neededFor(canonical(List.of(arguments))));
     }
 
     private static CommandLine commandLine(List<Map.Entry<String, Class<?>>> commands) {
         var line = new CommandLine(new Davit());
         commands.forEach(it -> line.addSubcommand(it.getKey(), it.getValue()));
-        addHelp(line);
+        line.getCommandSpec()
+                .preprocessor((stack, _, _, _) -> {
+                    List<String> words = canonical(List.copyOf(stack).reversed());
+                    stack.clear();
+                    stack.addAll(words.reversed());
+                    return false;
+                });
+        GlobalOptions.install(line);
         RootHelp.install(line);
         var exitCodes = line.getCommandSpec().usageMessage().exitCodeList();
         line.getSubcommands().values().forEach(command -> addExitCodes(command, exitCodes));
@@ -87,16 +98,8 @@ public final class Davit {
         return line;
     }
 
-    private static void addHelp(CommandLine line) {
-        line.getCommandSpec()
-                .addOption(
-                        CommandLine.Model.OptionSpec.builder("-h", "--help")
-                                .usageHelp(true)
-                                .description("Show this help.")
-                                .build());
-        line.getSubcommands().values().stream()
-                .filter(subcommand -> !(subcommand.getCommand() instanceof HelpCommand))
-                .forEach(Davit::addHelp);
+    private static List<String> canonical(List<String> typed) {
+        return Aliases.resolve(GlobalOptions.moveToEnd(typed));
     }
 
     /** Those of the program, where a command has none of its own. */
@@ -123,6 +126,14 @@ public final class Davit {
                 if (!remedy.isEmpty()) {
                     command.getErr().println("  → " + remedy);
                 }
+                GlobalOptions.contextInUse(command)
+                        .ifPresent(name -> command.getErr().println("  (context: " + name + ")"));
+                if (GlobalOptions.isDebug(command)) {
+                    var trace = new StringWriter();
+                    known.printStackTrace(new PrintWriter(trace));
+                    command.getErr().print(SafeText.of(trace.toString().replace("\t", "    ")));
+                }
+                command.getErr().flush();
                 return known.exitCode();
             }
             command.getErr().println("internal error: " + failure);

@@ -3,8 +3,6 @@ package io.davit.cli;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** Looks for what is in the way, and changes nothing. */
 @Command(
@@ -30,11 +28,9 @@ final class DoctorCommand implements Callable<Integer> {
 
     @Mixin private OutputOptions output = new OutputOptions();
 
-    @Spec private CommandSpec command = CommandSpec.create();
-
     @Override
     public Integer call() {
-        return DoctorRun.ofOperator(output, command);
+        return DoctorRun.ofOperator(output);
     }
 
     @Command(
@@ -60,11 +56,9 @@ final class DoctorCommand implements Callable<Integer> {
 
         @Mixin private OutputOptions output = new OutputOptions();
 
-        @Spec private CommandSpec command = CommandSpec.create();
-
         @Override
         public Integer call() throws InterruptedException {
-            return DoctorRun.ofController(config.file(), output, command);
+            return DoctorRun.ofController(config.file(), output);
         }
     }
 }

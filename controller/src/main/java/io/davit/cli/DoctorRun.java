@@ -9,26 +9,23 @@ import io.davit.common.Diagnosis;
 import io.davit.controller.serve.Version;
 import io.davit.proto.operator.v1.VersionRequest;
 import io.davit.proto.operator.v1.VersionResponse;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Clock;
-import picocli.CommandLine.Model.CommandSpec;
 
 /** Sends for the doctors, and shows what they found; apart, as {@link SpecCheck} is. */
 final class DoctorRun {
 
     private DoctorRun() {}
 
-    static int ofOperator(OutputOptions output, CommandSpec command) {
+    static int ofOperator(OutputOptions output) {
         var doctor =
                 new OperatorDoctor(
                         new ThisMachine(), DoctorRun::ask, Clock.systemUTC(), Version.current());
-        return show(doctor.look(Credential.usualFolder(), System.getenv()), output, command);
+        return show(doctor.look(Credential.usualFolder(), System.getenv()), output);
     }
 
-    static int ofController(Path config, OutputOptions output, CommandSpec command)
-            throws InterruptedException {
-        return show(new ControllerDoctor(new ThisMachine(), config).look(), output, command);
+    static int ofController(Path config, OutputOptions output) throws InterruptedException {
+        return show(new ControllerDoctor(new ThisMachine(), config).look(), output);
     }
 
     private static VersionResponse ask(Credential credential) {
@@ -37,11 +34,9 @@ final class DoctorRun {
         }
     }
 
-    private static int show(Diagnosis diagnosis, OutputOptions output, CommandSpec command) {
+    private static int show(Diagnosis diagnosis, OutputOptions output) {
         if (output.json()) {
-            PrintWriter out = command.commandLine().getOut();
-            out.print(diagnosis.json());
-            out.flush();
+            output.out().data(diagnosis.json());
         } else {
             output.out().line(diagnosis.text().stripTrailing());
         }

@@ -43,7 +43,7 @@ final class EtcdRestoreCommand implements Callable<Integer> {
     private List<String> replace = new ArrayList<>();
 
     @Option(
-            names = "--off",
+            names = {"--unreachable", "--off"},
             paramLabel = "HOST",
             description =
                     "Restore without this offline server or worker. Its machine must be powered"
@@ -58,10 +58,11 @@ final class EtcdRestoreCommand implements Callable<Integer> {
     private boolean withVersions;
 
     @Option(
-            names = "--yes",
+            names = {"-y", "--yes"},
             description = "Do not ask for confirmation. Required without a terminal.")
     private boolean yes;
 
+    @Mixin private DryRunOption dryRun = new DryRunOption();
     @Mixin private OutputOptions output = new OutputOptions();
 
     @Mixin private StartOptions start = new StartOptions();
@@ -77,8 +78,12 @@ final class EtcdRestoreCommand implements Callable<Integer> {
         Output out = output.out();
         var answer = ask(controller, "");
         if (answer.hasNeedsApproval()) {
+            if (dryRun.isRequested()) {
+                return DryRunOption.show(answer, out);
+            }
             Plan plan = answer.getNeedsApproval();
-            if (!Confirmation.ofPlan(out, plan, yes, plan.getCluster(), "data are lost")) {
+            if (!Confirmation.ofPlan(
+                    out, plan, yes, plan.getCluster(), "the restore discards newer data")) {
                 return ExitCode.FAILED;
             }
             answer = ask(controller, plan.getDigest());

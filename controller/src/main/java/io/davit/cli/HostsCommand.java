@@ -8,13 +8,10 @@ import io.davit.proto.operator.v1.EvictHostResponse;
 import io.davit.proto.operator.v1.Host;
 import io.davit.proto.operator.v1.HostReply;
 import io.davit.proto.operator.v1.HostRequest;
-import io.davit.proto.operator.v1.ListHostsRequest;
-import io.davit.proto.operator.v1.ListHostsResponse;
 import io.davit.proto.operator.v1.ReadmitHostsRequest;
 import io.davit.proto.operator.v1.ReadmitHostsResponse;
 import io.davit.proto.operator.v1.RemoveHostsRequest;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -35,62 +32,18 @@ import picocli.CommandLine.Parameters;
             HostsCommand.Readmit.class
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  davit hosts", "  davit hosts -o json", "  davit hosts approve 3f9a01c2"})
+        footer = {
+            "  davit hosts",
+            "  davit hosts --cluster prod -o wide",
+            "  davit hosts approve 3f9a01c2"
+        })
 final class HostsCommand implements Callable<Integer> {
 
-    @Mixin private OutputOptions output = new OutputOptions();
+    @Mixin private HostList list = new HostList();
 
     @Override
     public Integer call() {
-        return list(output.out());
-    }
-
-    private static int list(Output out) {
-        ListHostsResponse answer =
-                ControllerCall.controller(connection ->
-                        connection.hosts().list(ListHostsRequest.getDefaultInstance()));
-        out.show(answer, () -> table(out, answer));
-        return ExitCode.OK;
-    }
-
-    private static void table(Output out, ListHostsResponse answer) {
-        if (answer.getHostsCount() == 0) {
-            out.line(
-                    "no hosts yet; create a join token with davit token create, and install the"
-                            + " agent on each host");
-            return;
-        }
-        var rows = new ArrayList<List<String>>();
-        for (Host host : answer.getHostsList()) {
-            rows.add(
-                    List.of(
-                            host.getHostId().substring(0, Math.min(12, host.getHostId().length())),
-                            host.getHostname(),
-                            host.getAddress().isEmpty() ? "-" : host.getAddress(),
-                            host.getState(),
-                            host.getConnected() ? "connected" : "offline",
-                            Times.relative(host.getLastSeen(), Instant.now()),
-                            host.getNameInCluster().isEmpty()
-                                    ? host.getCluster()
-                                    : host.getCluster() + "/" + host.getNameInCluster(),
-                            host.getFingerprintWords()));
-        }
-        out.table(
-                List.of(
-                        "HOST",
-                        "HOSTNAME",
-                        "ADDRESS",
-                        "STATE",
-                        "SESSION",
-                        "SEEN",
-                        "CLUSTER",
-                        "FINGERPRINT"),
-                rows);
-        for (Host host : answer.getHostsList()) {
-            for (String warning : host.getWarningsList()) {
-                out.line("! " + host.getHostname() + ": " + warning);
-            }
-        }
+        return list.show();
     }
 
     @Command(
@@ -100,11 +53,11 @@ final class HostsCommand implements Callable<Integer> {
             footer = {"  davit hosts list"})
     static final class ListHosts implements Callable<Integer> {
 
-        @Mixin private OutputOptions output = new OutputOptions();
+        @Mixin private HostList list = new HostList();
 
         @Override
         public Integer call() {
-            return list(output.out());
+            return list.show();
         }
     }
 
@@ -245,12 +198,12 @@ final class HostsCommand implements Callable<Integer> {
                         + " evicted hosts are not readmitted."
             },
             footerHeading = "%nExamples:%n",
-            footer = {"  davit hosts readmit", "  davit hosts readmit --for 12h"})
+            footer = {"  davit hosts readmit", "  davit hosts readmit --ttl 12h"})
     static final class Readmit implements Callable<Integer> {
 
         @Option(
-                names = "--for",
-                paramLabel = "TIME",
+                names = {"--ttl", "--for"},
+                paramLabel = "DURATION",
                 defaultValue = "7d",
                 description =
                         "How long the hosts are allowed to reconnect, such as 12h (default: 7d, at"

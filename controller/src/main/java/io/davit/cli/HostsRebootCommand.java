@@ -56,11 +56,12 @@ final class HostsRebootCommand implements Callable<Integer> {
     private boolean forceDrain;
 
     @Option(
-            names = "--yes",
+            names = {"-y", "--yes"},
             description = "Do not ask for confirmation. Required without a terminal.")
     private boolean yes;
 
     @Mixin private DowntimeOption downtime = new DowntimeOption();
+    @Mixin private DryRunOption dryRun = new DryRunOption();
     @Mixin private OutputOptions output = new OutputOptions();
     @Mixin private StartOptions start = new StartOptions();
 
@@ -82,8 +83,11 @@ final class HostsRebootCommand implements Callable<Integer> {
         var request = request(controller);
         var answer = ask(controller, request, "");
         if (answer.hasNeedsApproval()) {
+            if (dryRun.isRequested()) {
+                return DryRunOption.show(answer, out);
+            }
             Plan plan = answer.getNeedsApproval();
-            if (!Confirmation.ofPlan(out, plan, yes, "yes", "hosts reboot")) {
+            if (!Confirmation.ofPlan(out, plan, yes, "yes", "hosts will reboot")) {
                 return ExitCode.FAILED;
             }
             answer = ask(controller, request, plan.getDigest());

@@ -57,10 +57,10 @@ import picocli.CommandLine.Spec;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  davit kubeconfig prod -f ~/.kube/prod",
+            "  davit kubeconfig prod --out ~/.kube/prod",
             "  davit kubeconfig prod --merge --use",
-            "  davit kubeconfig prod --life 1d --merge ~/.kube/team",
-            "  davit kubeconfig prod --user eve --group developers --life 12h -f eve.kubeconfig"
+            "  davit kubeconfig prod --ttl 1d --merge ~/.kube/team",
+            "  davit kubeconfig prod --user eve --group developers --ttl 12h --out eve.kubeconfig"
         })
 final class KubeconfigCommand implements Callable<Integer> {
 
@@ -72,8 +72,8 @@ final class KubeconfigCommand implements Callable<Integer> {
     private String cluster = "";
 
     @Option(
-            names = "--life",
-            paramLabel = "TIME",
+            names = {"--ttl", "--life"},
+            paramLabel = "DURATION",
             description = "Lifetime of the certificate, such as 12h (default: 30d, at most 365d).",
             defaultValue = "30d")
     private String life = "30d";
@@ -94,7 +94,7 @@ final class KubeconfigCommand implements Callable<Integer> {
     private List<String> groups = List.of();
 
     @Option(
-            names = {"-f", "--file"},
+            names = {"-f", "--file", "--out"},
             paramLabel = "FILE",
             description =
                     "Write the kubeconfig to this file. An existing file is replaced and saved as"

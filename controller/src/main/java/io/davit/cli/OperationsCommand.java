@@ -43,7 +43,8 @@ final class OperationsCommand implements Callable<Integer> {
     private static final String STATE_PREFIX = "OPERATION_STATE_";
 
     @Option(
-            names = "--limit",
+            names = {"-n", "--limit"},
+            paramLabel = "COUNT",
             description =
                     "The maximum number of operations, newest first (default: ${DEFAULT-VALUE}).",
             defaultValue = "20")
@@ -77,20 +78,35 @@ final class OperationsCommand implements Callable<Integer> {
             out.line("no operations yet");
             return;
         }
+        var head =
+                new ArrayList<>(
+                        List.of(
+                                "OPERATION",
+                                "CLUSTER",
+                                "GENERATION",
+                                "STATE",
+                                "STARTED",
+                                "OPERATOR"));
+        if (out.wide()) {
+            head.add("FINISHED");
+        }
         var rows = new ArrayList<List<String>>();
         for (Operation operation : operations) {
             rows.add(
                     List.of(
-                            operation.getId(),
-                            operation.getCluster(),
-                            String.valueOf(operation.getGeneration()),
-                            state(operation),
-                            OperationTimes.instant(operation.getStartedAt()).toString(),
-                            operation.getOperator()));
+                                    operation.getId(),
+                                    operation.getCluster(),
+                                    String.valueOf(operation.getGeneration()),
+                                    state(operation),
+                                    OperationTimes.instant(operation.getStartedAt()).toString(),
+                                    operation.getOperator(),
+                                    operation.hasEndedAt()
+                                            ? OperationTimes.instant(operation.getEndedAt())
+                                                    .toString()
+                                            : "-")
+                            .subList(0, head.size()));
         }
-        out.table(
-                List.of("OPERATION", "CLUSTER", "GENERATION", "STATE", "STARTED", "OPERATOR"),
-                rows);
+        out.table(head, rows);
     }
 
     private static String state(Operation operation) {

@@ -7,6 +7,7 @@ import io.davit.cli.view.Columns;
 import io.davit.cli.view.SafeText;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Shows answers: tables for people, JSON for programs. */
 public final class Output {
@@ -18,8 +19,12 @@ public final class Output {
     public enum Format {
         /** Tables and sentences. */
         text,
+        /** Like text, with more columns in some tables. */
+        wide,
         /** The answer's message in protobuf's JSON form. */
-        json
+        json,
+        /** The same data as YAML. */
+        yaml
     }
 
     /** Writes to {@code out}. */
@@ -28,11 +33,22 @@ public final class Output {
         this.format = format;
     }
 
-    /** Shows the message as JSON if that was asked for, else does {@code text}. */
+    /** Prints a JSON document as JSON or as YAML. */
+    void data(String json) {
+        out.print(format == Format.yaml ? YamlText.of(json) : json.stripTrailing() + "\n");
+        out.flush();
+    }
+
+    /** Returns whether tables should show their extra columns. */
+    boolean wide() {
+        return format == Format.wide;
+    }
+
+    /** Shows the message as JSON or YAML if that was asked for, else does {@code text}. */
     public void show(Message message, Runnable text) {
         if (json()) {
             try {
-                out.println(JsonFormat.printer().alwaysPrintFieldsWithNoPresence().print(message));
+                data(JsonFormat.printer().alwaysPrintFieldsWithNoPresence().print(message));
             } catch (InvalidProtocolBufferException e) {
                 throw new IllegalStateException("cannot print the answer as JSON", e);
             }
@@ -44,7 +60,7 @@ public final class Output {
 
     /** Whether answers are for programs. */
     boolean json() {
-        return format == Format.json;
+        return format == Format.json || format == Format.yaml;
     }
 
     /** Returns true if nothing reads the output any more, as after {@code | head}. */
@@ -60,7 +76,12 @@ public final class Output {
 
     /** A table with a head line; columns as wide as their widest cell. */
     public void table(List<String> head, List<List<String>> rows) {
-        var columns = new Columns("").row(head.toArray(String[]::new));
+        rows(Stream.concat(Stream.of(head), rows.stream()).toList());
+    }
+
+    /** Prints aligned rows without a heading. */
+    void rows(List<List<String>> rows) {
+        var columns = new Columns("");
         rows.forEach(row -> columns.row(row.toArray(String[]::new)));
         out.print(SafeText.of(columns.toString()));
         out.flush();

@@ -19,7 +19,7 @@ final class OutputOptions {
 
     /** Programs read the answer: nothing else may be printed. */
     boolean json() {
-        return format == Output.Format.json;
+        return out().json();
     }
 
     /** Reports on standard error that the answer is incomplete, so that JSON stays valid. */

@@ -47,7 +47,7 @@ final class ReplaceCommand implements Callable<Integer> {
     private boolean rotateCredentials;
 
     @Option(
-            names = "--yes",
+            names = {"-y", "--yes"},
             description = "Do not ask for confirmation. Required without a terminal.")
     private boolean yes;
 

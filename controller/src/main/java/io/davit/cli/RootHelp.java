@@ -28,11 +28,17 @@ final class RootHelp {
                     text.append("  ")
                             .append(help.colorScheme().commandText(entry.getKey()))
                             .append(" ".repeat(width + 2 - entry.getKey().length()))
-                            .append(new CommandText(command.getCommandSpec()).summary())
+                            .append(summary(command))
                             .append('\n');
                 }
             }
         }
         return text.toString();
+    }
+
+    private static String summary(CommandLine command) {
+        return command.getCommand() instanceof CommandLine.HelpCommand
+                ? "Show the help of a command"
+                : new CommandText(command.getCommandSpec()).summary();
     }
 }

@@ -2,6 +2,7 @@ package io.davit.cli;
 
 import io.davit.cli.client.CliException;
 import io.davit.cli.client.ExitCode;
+import io.davit.common.SizeLimit;
 import io.davit.controller.spec.SpecReader;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -23,9 +24,13 @@ final class SpecFile {
 
     /** Returns the file's content as UTF-8. At most one byte past the limit is read. */
     byte[] read() {
-        byte[] bytes;
         try (var in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
-            bytes = in.readNBytes(SpecReader.MAX_BYTES + 1);
+            return asUtf8(new SizeLimit(SpecReader.MAX_BYTES).read(in, "it"));
+        } catch (SizeLimit.ExceededException e) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "cannot read " + file + ": " + e.getMessage(),
+                    "check that this file is a spec; run davit spec example to see one");
         } catch (NoSuchFileException e) {
             throw new CliException(
                     ExitCode.USAGE,
@@ -35,14 +40,6 @@ final class SpecFile {
             throw new CliException(
                     ExitCode.USAGE, "cannot read " + file + ": " + e.getMessage(), "");
         }
-        if (bytes.length > SpecReader.MAX_BYTES) {
-            throw new CliException(
-                    ExitCode.USAGE,
-                    "cannot read %s: it is larger than the limit of %d MiB"
-                            .formatted(file, SpecReader.MAX_BYTES >> 20),
-                    "check that this file is a spec; run davit spec example to see one");
-        }
-        return asUtf8(bytes);
     }
 
     /** Converts UTF-16, which Windows PowerShell writes. A spec starts with an ASCII character. */

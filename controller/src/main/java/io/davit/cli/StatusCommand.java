@@ -8,6 +8,7 @@ import io.davit.proto.operator.v1.StatusRequest;
 import io.davit.proto.operator.v1.StatusResponse;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,12 +55,19 @@ final class StatusCommand implements Callable<Integer> {
             description = "Refresh every 2 seconds until interrupted.")
     private boolean watch;
 
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            description = "With --watch, stop after this time, such as 10m (default: no limit).")
+    private Optional<String> timeout = Optional.empty();
+
     @Mixin private OutputOptions output = new OutputOptions();
 
     @Spec private CommandSpec command = CommandSpec.create();
 
     @Override
     public Integer call() throws InterruptedException {
+        var deadline = new Deadline(timeout);
         StatusResponse answer = ask();
         if (!watch) {
             show(answer);
@@ -77,7 +85,9 @@ final class StatusCommand implements Callable<Integer> {
                 show(answer);
             }
             last = now;
-            Thread.sleep(PAUSE);
+            if (!deadline.pause(PAUSE)) {
+                return exitCode(answer);
+            }
             answer = ask();
         }
     }

@@ -82,7 +82,7 @@ final class TokenCommand extends CommandGroup {
 
         @Option(
                 names = "--ttl",
-                paramLabel = "TIME",
+                paramLabel = "DURATION",
                 description =
                         "Lifetime of the token, such as 30m (default: 1h, at most 24h; for a pool"
                                 + " token, default: 365d, at most 3650d).")
@@ -108,7 +108,7 @@ final class TokenCommand extends CommandGroup {
         private String cluster = "";
 
         @Option(
-                names = "--for",
+                names = {"--host", "--for"},
                 paramLabel = "HOST",
                 description =
                         "Re-enroll a known host whose identity is lost or expired too long ago. The"

@@ -6,6 +6,7 @@ import io.davit.common.Names;
 import io.davit.common.Nearest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.Model.ArgSpec;
@@ -21,16 +22,33 @@ final class WrongArguments implements IParameterExceptionHandler {
     public int handleParseException(ParameterException wrong, String[] arguments) {
         CommandSpec command = wrong.getCommandLine().getCommandSpec();
         var err = wrong.getCommandLine().getErr();
-        err.println(message(wrong, command));
+        Optional<String> advice = advice(wrong, command);
+        err.println(message(wrong, command, advice.isPresent()));
+        advice.ifPresent(text -> err.println("  → " + text));
         err.println("  → see " + command.qualifiedName() + " --help");
         err.flush();
         return ExitCode.USAGE;
     }
 
-    private static String message(ParameterException wrong, CommandSpec command) {
+    private static Optional<String> advice(ParameterException wrong, CommandSpec command) {
         if (wrong instanceof UnmatchedArgumentException unmatched
                 && !unmatched.getUnmatched().isEmpty()) {
-            return unmatched(unmatched.getUnmatched().getFirst(), command);
+            String word = unmatched.getUnmatched().getFirst().split("=", 2)[0];
+            return Hints.of((command.qualifiedName() + " " + word).replaceFirst("^davit ", ""));
+        }
+        return Optional.empty();
+    }
+
+    private static String message(ParameterException wrong, CommandSpec command, boolean advised) {
+        if (wrong instanceof UnmatchedArgumentException unmatched
+                && !unmatched.getUnmatched().isEmpty()) {
+            String word = unmatched.getUnmatched().getFirst();
+            return advised
+                    ? "unknown %s \"%s\""
+                            .formatted(
+                                    word.startsWith("-") ? "option" : "command",
+                                    Names.printable(word))
+                    : unmatched(word, command);
         }
         boolean onlyGroups = !(command.userObject() instanceof Callable);
         if (onlyGroups && !command.subcommands().isEmpty()) {

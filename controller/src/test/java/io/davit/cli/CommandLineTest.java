@@ -83,7 +83,7 @@ class CommandLineTest {
         assertThat(run("init")).isEqualTo(ExitCode.USAGE);
         assertThat(run("artifacts", "remove")).isEqualTo(ExitCode.USAGE);
         assertThat(run("artifacts", "remove", "--unused", "abcdef01")).isEqualTo(ExitCode.USAGE);
-        assertThat(err.toString()).contains("want either a SHA-256 or --unused");
+        assertThat(err.toString()).contains("expected either a SHA-256 or --unused");
         assertThat(run("artifacts", "fetch")).isEqualTo(ExitCode.USAGE);
         assertThat(run(init("--name", "a_b"))).isEqualTo(ExitCode.USAGE);
         assertThat(err.toString()).contains("davit token create --help");
@@ -98,13 +98,13 @@ class CommandLineTest {
         String config = directory.resolve("etc/controller.yaml").toString();
         assertThat(run("etcd", "snapshot", "small", "--out", target, "--detach"))
                 .isEqualTo(ExitCode.USAGE);
-        assertThat(err.toString()).contains("leave out --detach");
+        assertThat(err.toString()).contains("omit --detach");
 
         assertThat(run("etcd", "snapshot", "small", "--out", target, "--config", config))
                 .isEqualTo(ExitCode.FAILED);
         assertThat(err.toString())
                 .contains("cannot read " + config)
-                .contains("run this there, as root");
+                .contains("run this command there as root");
         assertThat(run(init())).isZero();
         Path words = Files.writeString(directory.resolve("words"), "correct horse battery staple");
         Files.setPosixFilePermissions(words, PosixFilePermissions.fromString("rw-------"));
@@ -115,14 +115,14 @@ class CommandLineTest {
         assertThat(err.toString()).contains("this controller holds none of that name");
         Files.writeString(Path.of(target), "somebody else's");
         assertThat(run(export)).isEqualTo(ExitCode.FAILED);
-        assertThat(err.toString()).contains("none is ever overwritten");
+        assertThat(err.toString()).contains("the file already exists");
         assertThat(Files.readString(Path.of(target))).isEqualTo("somebody else's");
     }
 
     @Test
     void initMakesEverythingOnceAndOverwritesNothing() throws Exception {
         assertThat(run(init("--k3s-source", "http://198.18.0.1/k3s"))).isZero();
-        assertThat(out.toString()).contains("root pin ");
+        assertThat(out.toString()).contains("CA root pin ");
         Path config = directory.resolve("etc/controller.yaml");
         assertThat(Files.readString(config)).contains("http://198.18.0.1/k3s");
         Path key = directory.resolve("etc/controller.key");
@@ -140,7 +140,7 @@ class CommandLineTest {
         String[] arguments = init();
         arguments[4] = "no-such-user";
         assertThat(run(arguments)).isEqualTo(ExitCode.FAILED);
-        assertThat(err.toString()).contains("there is no user or group no-such-user");
+        assertThat(err.toString()).contains("user or group no-such-user does not exist");
         assertThat(directory.resolve("etc/controller.key")).doesNotExist();
         assertThat(directory.resolve("state/state.db")).doesNotExist();
         assertThat(run(init())).isZero();
@@ -249,7 +249,7 @@ class CommandLineTest {
 
         assertThat(line.execute("broken")).isEqualTo(ExitCode.DEFECT).isEqualTo(1);
 
-        assertThat(err.toString()).contains("two and two are five", "report it");
+        assertThat(err.toString()).contains("two and two are five", "report this bug");
     }
 
     @Test
@@ -299,9 +299,9 @@ class CommandLineTest {
         assertThat(run("kubeconfig", "prod", "-f", "x", "--merge")).isEqualTo(ExitCode.USAGE);
         assertThat(run("kubeconfig", "prod", "--life", "366d")).isEqualTo(ExitCode.USAGE);
         assertThat(run("kubeconfig", "prod", "--life", "0s")).isEqualTo(ExitCode.USAGE);
-        assertThat(err.toString()).contains("--merge keeps what is in it", "to 365d");
+        assertThat(err.toString()).contains("--merge to keep its other entries", "to 365d");
         assertThat(run("kubeconfig", "--help")).isZero();
-        assertThat(out.toString()).contains("comments may get lost");
+        assertThat(out.toString()).containsIgnoringWhitespaces("comments may be lost");
     }
 
     @Test

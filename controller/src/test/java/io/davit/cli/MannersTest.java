@@ -56,7 +56,7 @@ class MannersTest {
         assertThat(wrong("status", "-o", "jsn"))
                 .contains(
                         "--output: unknown value \"jsn\"; did you mean \"json\"?; one of text,"
-                                + " json");
+                                + " wide, json, yaml");
         assertThat(wrong("completion", "basch")).contains("did you mean \"bash\"?");
         assertThat(wrong("spec", "example", "smal")).contains("did you mean \"small\"?");
     }
@@ -65,9 +65,10 @@ class MannersTest {
     void whatIsNearNothingGetsTheListAndNoTerminalEscapes() {
         assertThat(wrong("xyzzy")).contains("one of spec, plan, apply");
         assertThat(wrong("xy\u001b[31mzzy")).doesNotContain("\u001b").contains("\\u001b");
-        assertThat(wrong("version", "again")).contains("\"again\" is one argument too many");
+        assertThat(wrong("version", "again")).contains("unexpected argument \"again\"");
         assertThat(wrong("apply")).contains("--file", "see davit apply --help");
-        assertThat(wrong("spec")).contains("a command is missing: schema, example, validate");
+        assertThat(wrong("spec"))
+                .contains("missing subcommand; expected one of schema, example, validate");
         assertThat(wrong("token", "create", "--uses", "0"))
                 .contains("see davit token create --help");
     }
@@ -95,7 +96,8 @@ class MannersTest {
         assertThat(wrong("operations", "--limit", "abc"))
                 .startsWith("--limit: \"abc\" is not a whole number\n");
         assertThat(run("artifacts", "import", "none.tar")).isEqualTo(ExitCode.FAILED);
-        assertThat(err.toString()).startsWith("cannot import none.tar: there is no none.tar\n  → ");
+        assertThat(err.toString())
+                .startsWith("cannot import none.tar: none.tar does not exist\n  → ");
         assertThat(
                         wrong(
                                 "artifacts",
@@ -104,12 +106,12 @@ class MannersTest {
                                 "windows",
                                 "--k3s-source",
                                 "http://127.0.0.1:9"))
-                .startsWith("cannot export: \"windows\" is not an OS release");
+                .startsWith("cannot export: \"windows\" is not a supported OS release");
         assertThat(run("agents", "import", "none.tgz", "--config", "none.yaml"))
                 .isEqualTo(ExitCode.FAILED);
-        assertThat(err.toString()).contains("there is no none.yaml\n  → ");
+        assertThat(err.toString()).contains("none.yaml does not exist\n  → ");
         assertThat(run("monitoring", "token", "--config", "none.yaml")).isEqualTo(ExitCode.FAILED);
-        assertThat(err.toString()).contains("there is no none.yaml\n  → ");
+        assertThat(err.toString()).contains("none.yaml does not exist\n  → ");
     }
 
     @Test

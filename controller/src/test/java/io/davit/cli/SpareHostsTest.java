@@ -46,7 +46,7 @@ class SpareHostsTest {
         assertThat(found("vm-aa01")).isEqualTo("aa01");
         assertThatThrownBy(() -> found("aa0"))
                 .isInstanceOf(CliException.class)
-                .hasMessage("cannot replace e2: 4 machines are \"aa0\"");
+                .hasMessage("cannot replace e2: 4 machines match \"aa0\"");
     }
 
     @Test
@@ -56,8 +56,10 @@ class SpareHostsTest {
         hosts.add(spare("aa04", "198.18.0.53").toBuilder().setState("pending").build());
         assertThatThrownBy(() -> found(""))
                 .isInstanceOf(CliException.class)
-                .hasMessage("cannot replace e2: no machine is spare");
+                .hasMessage("cannot replace e2: no spare machine is available");
         assertThatThrownBy(() -> found("aa03"))
-                .hasMessage("cannot replace e2: machine aa03 is active, connected, cluster: small");
+                .hasMessage(
+                        "cannot replace e2: machine aa03 is not a spare (state: active, agent:"
+                                + " connected, cluster: small)");
     }
 }

@@ -77,7 +77,8 @@ public final class Connection implements AutoCloseable {
                 ClientInterceptors.intercept(
                         channel,
                         MetadataUtils.newCaptureMetadataInterceptor(
-                                new AtomicReference<>(), trailers));
+                                new AtomicReference<>(), trailers),
+                        new CallLog(Invocation.current(), address));
         this.threads = threads;
         this.address = address;
     }
@@ -93,6 +94,7 @@ public final class Connection implements AutoCloseable {
     }
 
     static Connection usual(Path folder, Clock clock) {
+        Invocation.current().debug("using the credential in " + folder);
         var credential = Credential.read(folder);
         var connection = open(credential, CheckedChain.in(folder.resolve("controller-chain")));
         CredentialRenewal.ifDue(credential, folder, connection, clock);
@@ -282,7 +284,9 @@ public final class Connection implements AutoCloseable {
         try {
             return question.apply(this);
         } catch (StatusRuntimeException e) {
-            throw Refusals.explain(e, address);
+            CliException explained = Refusals.explain(e, address);
+            explained.initCause(e);
+            throw explained;
         }
     }
 

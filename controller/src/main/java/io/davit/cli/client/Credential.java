@@ -38,10 +38,7 @@ public record Credential(
 
     /** The folder that commands use. */
     public static Path usualFolder() {
-        String named = System.getenv(VARIABLE);
-        return named == null || named.isEmpty()
-                ? folderBelow(Path.of(System.getProperty("user.home")))
-                : Path.of(named);
+        return Invocation.current().selection().folder();
     }
 
     /**

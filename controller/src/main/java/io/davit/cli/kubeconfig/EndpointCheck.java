@@ -181,7 +181,7 @@ public final class EndpointCheck {
         }
         if (tls) {
             return Finding.cannot(
-                    "TLS handshake with " + server + " failed: " + deepest,
+                    "cannot complete the TLS handshake with " + server + ": " + deepest,
                     "check whether another cluster or service uses this address");
         }
         if (failure instanceof HttpTimeoutException) {

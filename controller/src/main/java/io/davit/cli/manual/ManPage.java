@@ -108,6 +108,7 @@ public record ManPage(CommandText command, String version, String date) {
 
     private static void environment(StringBuilder page) {
         section(page, "ENVIRONMENT");
+        term(page, "\\fBDAVIT_CONTEXT\\fR", "The context to use. See davit context.");
         term(page, "\\fBDAVIT_CREDENTIAL\\fR", "The directory of the credential to use.");
         term(page, "\\fBNO_COLOR\\fR", "Disables colors if it is set.");
     }

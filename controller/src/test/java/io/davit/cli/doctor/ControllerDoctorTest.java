@@ -41,8 +41,8 @@ class ControllerDoctorTest {
         assertThat(diagnosis.findings()).allMatch(finding -> finding.level() == Level.OK);
         assertThat(diagnosis.exitCode()).isZero();
         assertThat(diagnosis.text())
-                .contains("none yet; next: davit init --name ctl", "all is well")
-                .contains("port 7443", "port 7446", "free, for operators");
+                .contains("not created yet; next: davit init --name ctl", "all is well")
+                .contains("port 7443", "port 7446", "available for operators");
     }
 
     @Test
@@ -52,7 +52,7 @@ class ControllerDoctorTest {
         var port = of("port 7444");
 
         assertThat(port.level()).isEqualTo(Level.FAIL);
-        assertThat(port.said()).isEqualTo("is taken by nginx (pid 811)");
+        assertThat(port.said()).isEqualTo("in use by nginx (pid 811)");
         assertThat(port.remedy()).contains("listen.enrolment");
         assertThat(look().exitCode()).isEqualTo(3);
     }
@@ -65,7 +65,7 @@ class ControllerDoctorTest {
         machine.programs.put(
                 "systemctl show --property=ActiveState --value davit.service", "active\n");
 
-        assertThat(of("port 7443").said()).startsWith("held by davit (pid 4242)");
+        assertThat(of("port 7443").said()).startsWith("in use by davit (pid 4242)");
         assertThat(look().exitCode()).isZero();
         assertThat(of("service").level()).isEqualTo(Level.OK);
     }
@@ -80,10 +80,10 @@ class ControllerDoctorTest {
                 .doesNotContain("port 7443");
         assertThat(of("name other.example.test").level()).isEqualTo(Level.WARN);
         machine.names.put("other.example.test", List.of("203.0.113.7"));
-        assertThat(of("name other.example.test").said()).contains("no interface");
+        assertThat(of("name other.example.test").said()).contains("not an address of this machine");
         machine.names.put("other.example.test", List.of("127.0.1.1"));
         assertThat(of("name other.example.test").remedy()).contains("/etc/hosts");
-        assertThat(of("service").remedy()).isEqualTo("systemctl enable --now davit");
+        assertThat(of("service").remedy()).isEqualTo("run systemctl enable --now davit");
     }
 
     @Test
@@ -98,7 +98,7 @@ class ControllerDoctorTest {
     void aKeyFileThatOthersMayReadOrThatIsGoneFails() throws Exception {
         configure("names: [ctl]\n");
         machine.modes.put("/etc/davit/controller.key", 0644);
-        assertThat(of("key file").remedy()).isEqualTo("chmod 0600 /etc/davit/controller.key");
+        assertThat(of("key file").remedy()).isEqualTo("run chmod 0600 /etc/davit/controller.key");
         machine.modes.clear();
         assertThat(of("key file").remedy()).contains("davit restore");
     }
@@ -120,7 +120,7 @@ class ControllerDoctorTest {
         machine.programs.put("systemctl --version", "systemd 241 (241)\n");
         assertThat(of("systemd").level()).isEqualTo(Level.FAIL);
         machine.files.remove("/run/systemd/system");
-        assertThat(of("systemd").said()).contains("does not run");
+        assertThat(of("systemd").said()).contains("not running");
     }
 
     @Test

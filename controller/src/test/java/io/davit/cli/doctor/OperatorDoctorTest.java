@@ -117,7 +117,7 @@ class OperatorDoctorTest {
     @Test
     void aKeyThatOthersMayReadFails() {
         machine.modes.put(folder.resolve("operator.key").toString(), 0640);
-        assertThat(of("key").remedy()).startsWith("chmod 0600 ");
+        assertThat(of("key").remedy()).startsWith("run chmod 0600 ");
     }
 
     @Test
@@ -154,11 +154,11 @@ class OperatorDoctorTest {
     void clocksThatDifferAndAnotherVersionAreTold() {
         answer = answer(NOW.minusSeconds(2), "1.1");
         assertThat(of("clock").level()).isEqualTo(Level.WARN);
-        assertThat(of("clock").said()).isEqualTo("2.0 s ahead of the controller's");
+        assertThat(of("clock").said()).isEqualTo("2.0 s ahead of the controller's clock");
         assertThat(of("version").level()).isEqualTo(Level.WARN);
         answer = answer(NOW.plusSeconds(31), "1.0");
         assertThat(of("clock").level()).isEqualTo(Level.FAIL);
-        assertThat(of("clock").said()).isEqualTo("31.0 s behind the controller's");
+        assertThat(of("clock").said()).isEqualTo("31.0 s behind the controller's clock");
     }
 
     @Test

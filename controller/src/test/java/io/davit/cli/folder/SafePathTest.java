@@ -42,13 +42,13 @@ class SafePathTest {
         Files.createSymbolicLink(directory.resolve("a"), Path.of("b"));
         Files.createSymbolicLink(directory.resolve("b"), Path.of("a"));
         assertThatThrownBy(() -> SafePath.of(directory.resolve("a"), folder -> true))
-                .hasMessage("too many links");
+                .hasMessage("too many levels of symbolic links");
     }
 
     @Test
     void nothingLeadsUpOutOfAFolderOfSomebodyElse() {
         Path named = directory.resolve("x/../../config");
         assertThatThrownBy(() -> SafePath.of(named, folder -> !folder.equals(directory)))
-                .hasMessageContaining("leads up again below " + directory);
+                .hasMessageContaining("must not contain \"..\" below " + directory);
     }
 }

@@ -108,7 +108,7 @@ class EndpointCheckTest {
     void aNameThatNobodyKnowsIsSaidSo() throws Exception {
         var finding = check.of(access("https://api.prod.invalid:6443", serverCa, clientCa));
         assertThat(finding.works()).isFalse();
-        assertThat(finding.text()).startsWith("cannot find api.prod.invalid");
+        assertThat(finding.text()).startsWith("cannot resolve api.prod.invalid");
         assertThat(finding.remedy()).contains("DNS");
     }
 
@@ -125,7 +125,8 @@ class EndpointCheckTest {
             String url = "https://127.0.0.1:" + silent.getLocalPort();
             var finding =
                     new EndpointCheck(Duration.ofMillis(300)).of(access(url, serverCa, clientCa));
-            assertThat(finding.text()).startsWith("cannot reach " + url + ": no answer in time");
+            assertThat(finding.text())
+                    .startsWith("cannot reach " + url + ": the request timed out");
         }
     }
 
@@ -148,7 +149,7 @@ class EndpointCheckTest {
         var access = access(url("127.0.0.1"), serverCa, clientCa);
         assertThat(new EndpointCheck(Duration.ofSeconds(3)).of(access).text())
                 .startsWith("cannot reach ")
-                .endsWith("no answer in time");
+                .endsWith("the request timed out");
     }
 
     @Test
@@ -156,7 +157,7 @@ class EndpointCheckTest {
     void aBodyThatIsTooLongIsNotReadToItsEnd() throws Exception {
         endless(100_000);
         assertThat(check.of(access(url("127.0.0.1"), serverCa, clientCa)).text())
-                .endsWith("the answer is longer than 65536 bytes");
+                .endsWith("the response is longer than 65536 bytes");
     }
 
     @Test
@@ -171,7 +172,7 @@ class EndpointCheckTest {
     void aServerOfAnotherCaIsNotTrusted() throws Exception {
         var finding = check.of(access(url("127.0.0.1"), new TestAuthority("server-ca"), clientCa));
         assertThat(finding.works()).isFalse();
-        assertThat(finding.text()).startsWith("cannot talk TLS with");
+        assertThat(finding.text()).startsWith("cannot complete the TLS handshake with");
     }
 
     @Test
@@ -186,11 +187,11 @@ class EndpointCheckTest {
     void refusalsNameTheirStep() throws Exception {
         var access = access(url("127.0.0.1"), serverCa, clientCa);
         readyz.set(401);
-        assertThat(check.of(access).text()).startsWith("cannot log in").contains("401");
+        assertThat(check.of(access).text()).startsWith("cannot authenticate").contains("401");
         readyz.set(403);
-        assertThat(check.of(access).text()).contains("403").contains("no rights");
+        assertThat(check.of(access).text()).contains("403").contains("no permission");
         readyz.set(503);
-        assertThat(check.of(access).text()).contains("answers 503");
+        assertThat(check.of(access).text()).contains("HTTP 503");
         assertThat(check.of(access).remedy()).contains("davit status");
     }
 }

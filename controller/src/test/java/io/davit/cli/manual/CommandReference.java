@@ -10,7 +10,8 @@ final class CommandReference {
             """
             # The davit command
 
-            Written from the commands themselves: `davit COMMAND --help` says the same, and so do the manual pages (`man davit-apply`).
+            This page is generated from the commands. `davit COMMAND --help` and the manual pages (`man davit-apply`) have the same text.
+            See [Command-line conventions](../command-line.md) for aliases, output formats and contexts.
 
             """;
 
@@ -32,12 +33,12 @@ final class CommandReference {
     }
 
     private void exitCodes() {
-        page.append("## Exit codes\n\nOf every command that says nothing else:\n\n");
+        page.append("## Exit codes\n\nThese codes apply unless a command lists its own:\n\n");
         table(usualExitCodes);
     }
 
     private void table(Map<String, String> exitCodes) {
-        page.append("| code | means |\n|---|---|\n");
+        page.append("| Code | Meaning |\n|---|---|\n");
         exitCodes.forEach((code, meaning) ->
                 page.append("| ")
                         .append(code.strip())
@@ -52,7 +53,7 @@ final class CommandReference {
         page.append(String.join("\n\n", command.description())).append("\n\n");
         page.append("    ").append(command.synopsis()).append("\n\n");
         if (!command.children().isEmpty()) {
-            page.append("| command | for |\n|---|---|\n");
+            page.append("| Command | Description |\n|---|---|\n");
             for (CommandText child : command.children()) {
                 row(child.name(), child.summary());
             }
@@ -70,12 +71,12 @@ final class CommandReference {
     }
 
     private void arguments(CommandText command) {
-        page.append("| argument | |\n|---|---|\n");
+        page.append("| Argument | Description |\n|---|---|\n");
         command.parameters().forEach(item -> row(item.paramLabel(), CommandText.description(item)));
         command.options().stream()
                 .filter(option -> !option.usageHelp())
                 .forEach(item -> row(CommandText.shown(item), CommandText.description(item)));
-        row("-h, --help", "Shows this help.");
+        row("-h, --help", "Show this help.");
         page.append('\n');
     }
 

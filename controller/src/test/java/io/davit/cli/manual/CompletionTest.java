@@ -17,6 +17,7 @@ class CompletionTest {
     private static final String CANDIDATES =
             """
             source ./davit
+            compopt() { :; } # the builtin works only in an interactive completion
             try() {
               COMP_WORDS=("$@")
               COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
@@ -110,15 +111,14 @@ class CompletionTest {
 
     @Test
     void fishCompletesCommandsOptionsAndValuesWithTheirDescriptions() throws Exception {
-        assertThat(fish("davit cl").lines())
-                .containsExactly("clusters\tLists clusters; takes one down");
+        assertThat(fish("davit cl").lines()).containsExactly("clusters\tList and remove clusters");
         assertThat(fish("davit token ").lines().map(line -> line.split("\t")[0]))
                 .containsExactlyInAnyOrder("create", "list", "revoke");
         assertThat(fish("davit apply --").lines().map(line -> line.split("\t")[0]))
                 .contains("--file", "--yes", "--detach", "--allow-downtime", "--help")
                 .doesNotContain("--merge");
         assertThat(fish("davit status -o ").lines().map(line -> line.split("\t")[0]))
-                .containsExactlyInAnyOrder("json", "text");
+                .containsExactlyInAnyOrder("json", "text", "wide", "yaml");
         assertThat(fish("davit spec example ").lines())
                 .containsExactlyInAnyOrder("one-host", "small", "ha", "pool");
         assertThat(fish("davit backup ").lines()).contains("davit");

@@ -1,0 +1,27 @@
+package io.davit.cli;
+
+import io.davit.cli.client.ExitCode;
+import io.davit.cli.view.PlanText;
+import io.davit.proto.operator.v1.ChangeResponse;
+import picocli.CommandLine.Option;
+
+/** The option of changes that the controller starts only after it has returned their plan. */
+final class DryRunOption {
+
+    @Option(
+            names = "--dry-run",
+            description = "Show the plan and change nothing. Exits with 2 if there are changes.")
+    private boolean requested;
+
+    boolean isRequested() {
+        return requested;
+    }
+
+    /** Prints the plan of an answer that needs approval, and returns the exit code. */
+    static int show(ChangeResponse answer, Output out) {
+        out.show(
+                ClusterChange.withDeprecatedFields(answer),
+                () -> out.line(PlanText.of(answer.getNeedsApproval()).stripTrailing()));
+        return ExitCode.CHANGES;
+    }
+}
