@@ -37,16 +37,19 @@ final class HostList {
     @Mixin private OutputOptions output = new OutputOptions();
 
     int show() {
-        ListHostsResponse all =
+        show(
                 ControllerCall.controller(connection ->
-                        connection.hosts().list(ListHostsRequest.getDefaultInstance()));
+                        connection.hosts().list(ListHostsRequest.getDefaultInstance())));
+        return ExitCode.OK;
+    }
+
+    void show(ListHostsResponse all) {
         List<Host> hosts =
                 all.getHostsList().stream()
                         .filter(host -> cluster.isEmpty() || host.getCluster().equals(cluster))
                         .toList();
         Output out = output.out();
         out.show(all.toBuilder().clearHosts().addAllHosts(hosts).build(), () -> print(hosts, out));
-        return ExitCode.OK;
     }
 
     private void print(List<Host> hosts, Output out) {
