@@ -1,6 +1,5 @@
 package io.davit.cli;
 
-import com.google.protobuf.util.Durations;
 import io.davit.cli.client.Connection;
 import io.davit.cli.client.ExitCode;
 import io.davit.controller.api.ListLimits;
@@ -126,7 +125,9 @@ final class EventsCommand implements Callable<Integer> {
         var request =
                 EventsRequest.newBuilder()
                         .setCluster(cluster)
-                        .setSince(Durations.fromSeconds(window.toSeconds()))
+                        .setSince(
+                                com.google.protobuf.Duration.newBuilder()
+                                        .setSeconds(window.toSeconds()))
                         .build();
         return controller.ask(c -> c.health().events(request));
     }
