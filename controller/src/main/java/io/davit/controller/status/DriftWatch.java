@@ -106,7 +106,7 @@ public final class DriftWatch implements AutoCloseable {
             try {
                 look(cluster);
             } catch (RuntimeException e) {
-                LOG.warn("cannot look for drift in {}", cluster.spec().cluster().name(), e);
+                LOG.warn("cannot check cluster {} for drift", cluster.spec().cluster().name(), e);
             }
         }
     }
@@ -147,8 +147,9 @@ public final class DriftWatch implements AutoCloseable {
                                 EventLog.Kind.DRIFT,
                                 "",
                                 differences.isEmpty()
-                                        ? "is as applied again"
-                                        : "is not as applied: " + String.join(", ", differences));
+                                        ? "matches the applied spec again"
+                                        : "has drifted from the applied spec: "
+                                                + String.join(", ", differences));
                     }
                 });
     }

@@ -49,7 +49,7 @@ public record FaultTolerance(
 
     /** As operators read it. */
     public String text() {
-        return "may lose %d of %d etcd, %d of %d control plane"
+        return "can lose %d of %d etcd members and %d of %d servers"
                 .formatted(spareEtcdMembers(), etcdMembers, spareServers(), servers);
     }
 }

@@ -93,10 +93,10 @@ public sealed interface Finding {
         @Override
         public String remedy() {
             return holders.isEmpty()
-                    ? "start haproxy and keepalived on the load balancers; journalctl -u keepalived"
-                            + " says why none takes it"
-                    : "they do not hear each other: let VRRP (IP protocol 112) through between"
-                            + " them; or somebody put the address there by hand";
+                    ? "start haproxy and keepalived on the load balancers; if no host takes the"
+                            + " address, check `journalctl -u keepalived`"
+                    : "allow VRRP (IP protocol 112) between the load balancers, and check that the"
+                            + " address was not added to a host manually";
         }
     }
 
@@ -124,10 +124,10 @@ public sealed interface Finding {
 
         @Override
         public String remedy() {
-            return "kubectl -n kube-system get pods, then describe the one of %s; an image that cannot"
+            return "run `kubectl -n kube-system get pods` and describe the Pod of %s; if its image cannot"
                             .formatted(workload.name())
-                    + " be pulled needs a way to its registry from that node, or a mirror"
-                    + " (registries in the spec)";
+                    + " be pulled, give the node access to the registry, or configure a mirror in"
+                    + " spec.registries";
         }
     }
 
@@ -136,14 +136,15 @@ public sealed interface Finding {
 
         @Override
         public String text() {
-            return "%s of %s has %d MiB left of %d"
+            return "%s on %s has only %d of %d MiB free"
                     .formatted(
                             disk.directory(), host, disk.freeBytes() >> 20, disk.sizeBytes() >> 20);
         }
 
         @Override
         public String remedy() {
-            return "make room on it, or enlarge it (docs/alerts.md#davitdisknearlyfull)";
+            return "free up space on the file system, or enlarge it"
+                    + " (docs/alerts.md#davitdisknearlyfull)";
         }
     }
 
@@ -161,17 +162,17 @@ public sealed interface Finding {
         @Override
         public String text() {
             return left.isNegative()
-                    ? "certificate %s of %s has ended".formatted(certificate.slot(), host)
-                    : "certificate %s of %s ends in %d days"
+                    ? "certificate %s on %s has expired".formatted(certificate.slot(), host)
+                    : "certificate %s on %s expires in %d days"
                             .formatted(certificate.slot(), host, left.toDays());
         }
 
         @Override
         public String remedy() {
             return certificate.slot().equals(K3S)
-                    ? "k3s renews its certificates when it starts: davit apply -f FILE restarts it"
-                            + " where they end soon, one server after another"
-                    : "davit apply -f FILE renews it";
+                    ? "run `davit apply -f FILE`; it restarts K3s on the affected hosts, one server"
+                            + " at a time, and K3s renews its certificates when it starts"
+                    : "run `davit apply -f FILE` to renew the certificate";
         }
     }
 
@@ -189,8 +190,8 @@ public sealed interface Finding {
 
         @Override
         public String remedy() {
-            return "install and start a time service on it (chrony, systemd-timesyncd); timedatectl"
-                    + " shows whether it is in step";
+            return "install and start a time service (chrony or systemd-timesyncd) on the host;"
+                    + " check the synchronization with `timedatectl`";
         }
     }
 
@@ -207,7 +208,7 @@ public sealed interface Finding {
 
         @Override
         public String text() {
-            return "the state of %s is not as applied: %s%s"
+            return "%s has drifted from the applied spec: %s%s"
                     .formatted(
                             host.isEmpty() ? "the cluster" : host,
                             differences.getFirst(),
@@ -218,14 +219,13 @@ public sealed interface Finding {
 
         @Override
         public String cause() {
-            return "somebody or something changed it beside Davit, or the last operation did not"
-                    + " reach its end";
+            return "the host was changed outside Davit, or the last operation did not finish";
         }
 
         @Override
         public String remedy() {
-            return "davit plan -f FILE shows the difference, davit apply -f FILE puts it right; a"
-                    + " change that is to stay belongs into the file";
+            return "run `davit plan -f FILE` to see the difference and `davit apply -f FILE` to"
+                    + " revert it; to keep the change, add it to the spec";
         }
     }
 
@@ -249,7 +249,7 @@ public sealed interface Finding {
 
         @Override
         public String remedy() {
-            return "davit operations resume %s goes on with it, davit operations cancel %s ends it"
+            return "run `davit operations resume %s` to continue, or `davit operations cancel %s` to cancel"
                     .formatted(operation, operation);
         }
     }
@@ -303,8 +303,7 @@ public sealed interface Finding {
 
         @Override
         public String remedy() {
-            return "davit hosts reboot --needed %s takes one after another through it"
-                    .formatted(cluster);
+            return "run `davit hosts reboot --needed %s` for a rolling reboot".formatted(cluster);
         }
     }
 
@@ -327,14 +326,15 @@ public sealed interface Finding {
 
         @Override
         public String text() {
-            return "services of %s are not as Davit made them: %s"
+            return "systemd units on %s were customized outside Davit: %s"
                     .formatted(host, String.join("; ", additions));
         }
 
         @Override
         public String remedy() {
-            return "if that is meant, nothing; apply leaves it alone. Else davit plan -f FILE says"
-                    + " in its warnings what to take out on the host";
+            return "if this is intended, no action is needed, and apply keeps the customization;"
+                    + " otherwise the warnings of `davit plan -f FILE` show what to remove from"
+                    + " the host";
         }
     }
 
@@ -348,13 +348,13 @@ public sealed interface Finding {
 
         @Override
         public String text() {
-            return "snapshots of its etcd cannot be copied to the second place: " + why;
+            return "cannot copy etcd snapshots to the off-site location: " + why;
         }
 
         @Override
         public String remedy() {
-            return "mend that on the controller's host; what lacks is copied within minutes"
-                    + " (docs/etcd-snapshots.md#in-a-second-place)";
+            return "fix the cause on the controller's host; Davit then copies the missing snapshots"
+                    + " within minutes (docs/etcd-snapshots.md#off-site-copies)";
         }
     }
 
@@ -368,14 +368,14 @@ public sealed interface Finding {
 
         @Override
         public String text() {
-            return "snapshot %s of its etcd could not be restored for trial: %s"
+            return "the test restore of etcd snapshot %s failed: %s"
                     .formatted(trial.name(), trial.problem());
         }
 
         @Override
         public String remedy() {
-            return "take another one with davit etcd snapshot;"
-                    + " docs/alerts.md#davitetcdsnapshotuntried says more";
+            return "take a new snapshot with `davit etcd snapshot`; see"
+                    + " docs/alerts.md#davitetcdsnapshotuntried";
         }
     }
 
@@ -400,7 +400,8 @@ public sealed interface Finding {
         @Override
         public String remedy() {
             return machine.request()
-                    + "; until then another loss of this host is left to you"
+                    + machine.request()
+                    + "; until then, Davit does not replace this host automatically again"
                     + " (docs/hosts.md#spares)";
         }
     }

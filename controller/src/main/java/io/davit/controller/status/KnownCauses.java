@@ -57,7 +57,8 @@ public final class KnownCauses {
 
     private static String value(List<String> lines, int at, String key) {
         if (lines.size() != 3 || !lines.get(at).matches(key + " +\\S.*")) {
-            throw new IllegalStateException("want when, cause, remedy in: " + lines);
+            throw new IllegalStateException(
+                    "expected the lines when, cause and remedy in: " + lines);
         }
         return lines.get(at).substring(key.length()).strip();
     }

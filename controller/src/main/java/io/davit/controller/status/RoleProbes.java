@@ -70,7 +70,8 @@ final class RoleProbes {
                     Callable<RoleHealth> ask =
                             () ->
                                     id.isEmpty()
-                                            ? RoleHealth.notOk(role, "no machine is bound")
+                                            ? RoleHealth.notOk(
+                                                    role, "no machine is assigned to this host")
                                             : new Asking(cluster, host, id.get(), role)
                                                     .ask(servers, holders);
                     answers.add(threads.submit(ask));
@@ -123,12 +124,12 @@ final class RoleProbes {
 
         RoleHealth ask(List<HostId> servers, Set<String> holders) throws InterruptedException {
             if (role == Role.WORKER && host.has(Role.CONTROL_PLANE)) {
-                return RoleHealth.ok(role, "by its k3s server");
+                return RoleHealth.ok(role, "provided by the K3s server on this host");
             }
             for (String probe : PROBES.getOrDefault(role, List.of())) {
                 var reading = reading(id, role, ProbeCall.of(probe));
                 if (reading.isEmpty()) {
-                    return RoleHealth.notOk(role, "its host is away");
+                    return RoleHealth.notOk(role, "the host is offline");
                 }
                 if (reading.get().details().holdsVirtualIp()) {
                     holders.add(host.name());
@@ -148,7 +149,7 @@ final class RoleProbes {
          */
         private RoleHealth node(List<HostId> servers) throws InterruptedException {
             boolean cniIsOurs = !cluster.spec().cluster().network().cni().equals("none");
-            var last = RoleHealth.notOk(role, "there is no server to ask");
+            var last = RoleHealth.notOk(role, "no server is available to report the node's state");
             int away = 0;
             for (HostId server : servers) {
                 var reading =
@@ -172,7 +173,7 @@ final class RoleProbes {
                 }
             }
             return away > 0 && away == servers.size()
-                    ? RoleHealth.notOk(role, "no server can be asked: away")
+                    ? RoleHealth.notOk(role, "cannot check the node: all servers are offline")
                     : last;
         }
     }

@@ -56,7 +56,7 @@ class ClusterConditionTest {
         assertThat(condition.findings()).isEmpty();
         assertThat(condition.health()).isEqualTo(Health.HEALTHY);
         assertThat(condition.faultTolerance().text())
-                .isEqualTo("may lose 1 of 3 etcd, 2 of 3 control plane");
+                .isEqualTo("can lose 1 of 3 etcd members and 2 of 3 servers");
     }
 
     @Test
@@ -132,7 +132,7 @@ class ClusterConditionTest {
         onlyFinding(
                 small.disk("e1", disk),
                 new DiskNearlyFull("e1", disk),
-                "/var/lib/etcd of e1 has 50 MiB left of 1024");
+                "/var/lib/etcd on e1 has only 50 of 1024 MiB free");
         small.disk("e1", new FileSystem("/var/lib/etcd", 1 << 30, 110 << 20));
         assertThat(small.condition().findings()).isEmpty();
     }
@@ -144,11 +144,11 @@ class ClusterConditionTest {
         onlyFinding(
                 small.certificate("e1", "etcd.peer", left),
                 new CertificateEnds("e1", life, left),
-                "certificate etcd.peer of e1 ends in 3 days");
+                "certificate etcd.peer on e1 expires in 3 days");
         assertThat(small.condition().nearestExpiry()).contains(new NearestExpiry("e1", life));
         assertThat(small.certificate("e1", "etcd.peer", Duration.ofDays(-1)).condition().findings())
                 .extracting(Finding::text)
-                .containsExactly("certificate etcd.peer of e1 has ended");
+                .containsExactly("certificate etcd.peer on e1 has expired");
         small.certificate("e1", "etcd.peer", Duration.ofDays(15));
         assertThat(small.condition().findings()).isEmpty();
     }
@@ -159,7 +159,7 @@ class ClusterConditionTest {
         assertThat(small.condition().findings())
                 .singleElement()
                 .satisfies(found -> {
-                    assertThat(found.text()).isEqualTo("certificate k3s of s1 ends in 3 days");
+                    assertThat(found.text()).isEqualTo("certificate k3s on s1 expires in 3 days");
                     assertThat(found.remedy()).contains("renews its certificates when it starts");
                 });
     }
@@ -179,7 +179,7 @@ class ClusterConditionTest {
         onlyFinding(
                 small.notAsApplied("e1").notAsApplied("w1", "write-file a", "ensure-service b"),
                 new NotAsApplied("w1", List.of("write-file a", "ensure-service b")),
-                "the state of w1 is not as applied: write-file a, and 1 more");
+                "w1 has drifted from the applied spec: write-file a, and 1 more");
     }
 
     @Test
@@ -204,9 +204,9 @@ class ClusterConditionTest {
         assertThat(condition.findings())
                 .extracting(Finding::text)
                 .containsExactly(
-                        "snapshots of its etcd cannot be copied to the second place: there is no"
+                        "cannot copy etcd snapshots to the off-site location: there is no"
                                 + " folder /mnt/nas",
-                        "snapshot one of its etcd could not be restored for trial: no room");
+                        "the test restore of etcd snapshot one failed: no room");
         assertThat(condition.health()).isEqualTo(Health.HEALTHY);
     }
 
@@ -235,7 +235,7 @@ class ClusterConditionTest {
                 .singleElement()
                 .satisfies(it -> {
                     assertThat(it.text()).isEqualTo("e1, w1 need a reboot: libc6, linux-base");
-                    assertThat(it.remedy()).startsWith("davit hosts reboot --needed small ");
+                    assertThat(it.remedy()).startsWith("run `davit hosts reboot --needed small` ");
                 });
         assertThat(condition.health()).isEqualTo(Health.HEALTHY);
     }

@@ -75,7 +75,10 @@ class DriftWatchTest {
                 .contains("worker.config: differs from what is wanted: content");
         assertThat(drift.hosts().get("w2")).isEmpty();
         assertThat(bench.fleet().applied()).as("nothing is done about it").hasSize(done);
-        assertThat(told()).singleElement().asString().startsWith("is not as applied: ");
+        assertThat(told())
+                .singleElement()
+                .asString()
+                .startsWith("has drifted from the applied spec: ");
 
         bench.apply(Specs.SMALL);
         bench.idle();

@@ -18,7 +18,7 @@ class KnownCausesTest {
                     Map.entry(
                             "x509: certificate is valid for 127.0.0.1, 198.18.0.14, not"
                                     + " 198.18.0.100",
-                            "does not have the name or address"),
+                            "does not include the name or address"),
                     Map.entry(
                             "the agent refused: malformed: step s1/control-plane/fetch.k3s is of a"
                                     + " kind that this agent does not know",
@@ -26,10 +26,10 @@ class KnownCausesTest {
                     Map.entry(
                             "tls: failed to verify certificate: x509: certificate signed by unknown"
                                     + " authority",
-                            "certificate of another CA"),
+                            "certificate from another CA"),
                     Map.entry(
                             "https://198.18.0.100:6443 serves the CA of another cluster",
-                            "certificate of another CA"),
+                            "certificate from another CA"),
                     Map.entry(
                             "x509: certificate has expired or is not yet valid: current time"
                                     + " 2026-11-23T12:00:00Z is after 2026-11-22T12:00:00Z",
@@ -56,26 +56,26 @@ class KnownCausesTest {
                     Map.entry(
                             "level=info msg=\"Node authorization rejected, retrying without client"
                                     + " certificate authentication\"",
-                            "no longer let this node in"),
+                            "reject this node's certificate"),
                     Map.entry(
                             "failed to retrieve agent configuration: Post"
                                     + " \"https://127.0.0.1:6444/v1-k3s/client-kubelet.crt\": http:"
                                     + " ContentLength=190 with Body length 0",
-                            "no longer let this node in"),
+                            "reject this node's certificate"),
                     Map.entry(
                             "level=fatal msg=\"failed to find memory cgroup (v2)\"",
-                            "without a controller of cgroups"),
+                            "without a cgroup controller"),
                     Map.entry(
                             "Failed to start ContainerManager err=\"[invalid kernel flag:"
                                 + " vm/overcommit_memory, expected value: 1, actual value: 0]\"",
-                            "other settings than it wants"),
+                            "kernel setting differs"),
                     Map.entry(
                             "/var is mounted noexec, and programs are run from /var/lib/rancher",
                             "mounted noexec"),
-                    Map.entry("etcdserver: mvcc: database space exceeded", "at its quota"),
+                    Map.entry("etcdserver: mvcc: database space exceeded", "reached its quota"),
                     Map.entry(
                             "numbers: NOSPACE: its database has 2 bytes, of 1 that it may have",
-                            "at its quota"),
+                            "reached its quota"),
                     Map.entry(
                             "write /var/lib/rancher/k3s/agent/x: no space left on device",
                             "file system is full"),
@@ -84,21 +84,22 @@ class KnownCausesTest {
                                     + " NetworkReady=false reason:NetworkPluginNotReady"
                                     + " message:Network plugin returns error: cni plugin not"
                                     + " initialized",
-                            "no network for pods"),
-                    Map.entry("E: Unable to locate package haproxy", "no archive"),
+                            "no Pod network"),
+                    Map.entry("E: Unable to locate package haproxy", "no apt repository"),
                     Map.entry(
                             "cannot install haproxy yet: /var/lib/dpkg/lock-frontend is held by"
                                     + " process 42 (unattended-upgr)",
-                            "changing the packages or users"),
+                            "package or user database"),
                     Map.entry(
                             "E: The package vendor-agent needs to be reinstalled, but I can't find"
                                     + " an archive for it.",
-                            "was cut off"),
-                    Map.entry("E: The list of sources could not be read.", "reads none of them"),
+                            "was interrupted"),
+                    Map.entry(
+                            "E: The list of sources could not be read.", "cannot read any source"),
                     Map.entry(
                             "E: Held packages were changed and -y was used without"
                                     + " --allow-change-held-packages.",
-                            "forbidden apt"),
+                            "is on hold"),
                     Map.entry(
                             "dpkg (subprocess): unable to execute new haproxy package"
                                     + " pre-installation script (/var/lib/dpkg/tmp.ci/preinst):"
@@ -113,41 +114,44 @@ class KnownCausesTest {
                                     + " was passed over: E: The repository"
                                     + " 'http://vendor.example.test/gone stable Release' does not"
                                     + " have a Release file.",
-                            "is gone or its key has ended"),
+                            "or its key has expired"),
                     Map.entry(
                             "flannel exited: failed to get default interface: Unable to find"
                                     + " default route",
                             "no default route"),
-                    Map.entry("1 voters would serve, 2 needed", "the guard refused"),
-                    Map.entry("no other control-plane host is ready", "the guard refused"),
+                    Map.entry("1 voters would serve, 2 needed", "a safety check refused"),
+                    Map.entry("no other control-plane host is ready", "a safety check refused"),
                     Map.entry(
                             "path /usr/local/bin/k3s exists and was not made by Davit",
-                            "Davit did not make it"),
+                            "Davit did not create it"),
                     Map.entry(
                             "level=fatal msg=\"flag provided but not defined: -bogus-key\"",
-                            "does not know a key"),
+                            "has an unknown key"),
                     Map.entry(
                             "/var/lib/rancher/k3s/server/cred/ipsec.psk newer than datastore and"
                                     + " could cause a cluster outage",
-                            "another cluster's"),
+                            "all servers share"),
                     Map.entry(
                             "\"overlayfs\" snapshotter cannot be enabled for \"/var/lib/rancher\"",
-                            "cannot carry overlayfs"),
-                    Map.entry("request cluster ID mismatch", "do not belong together"),
+                            "does not support overlayfs"),
+                    Map.entry("request cluster ID mismatch", "does not match the etcd cluster"),
                     Map.entry("etcd.service: Assertion failed.", "data of this etcd member"),
                     Map.entry("GET /readyz answered 500: etcd failed", "no quorum"),
                     Map.entry("numbers: it has no leader", "no quorum"),
                     Map.entry("503 Service Unavailable", "is starting"),
                     Map.entry("runtime core not ready", "is starting"),
-                    Map.entry("connect timed out: firewall?", "nothing answers at that address"),
+                    Map.entry("connect timed out: firewall?", "address is unreachable"),
                     Map.entry("readyz: no answer within 8 s", "it hangs"),
                     Map.entry("s1=DOWN L6TOUT", "it hangs"),
                     Map.entry("health: connection refused", "not running"),
                     Map.entry("unit haproxy is inactive", "not running"),
-                    Map.entry("its host is away", "no session with the controller"),
+                    Map.entry("its host is away", "not connected to the controller"),
+                    Map.entry("the host is offline", "not connected to the controller"),
+                    Map.entry("no machine is assigned to this host", "waits for approval"),
+                    Map.entry("not managed by Davit: /etc/etcd", "Davit did not create it"),
                     Map.entry("no machine is bound", "waits for approval"),
                     Map.entry("mkdir /sys/fs/cgroup/x: read-only file system", "read-only"),
-                    Map.entry("its SHA-256 is another", "not the one that was published"));
+                    Map.entry("its SHA-256 is another", "its published checksum"));
 
     private final KnownCauses known = KnownCauses.compiledIn();
 
@@ -191,6 +195,6 @@ class KnownCausesTest {
     @Test
     void anEntryThatIsNotWholeIsRefused() {
         assertThatThrownBy(() -> KnownCauses.parse("when x\ncause y\n"))
-                .hasMessageContaining("want when, cause, remedy");
+                .hasMessageContaining("expected the lines when, cause and remedy");
     }
 }

@@ -114,7 +114,7 @@ class RoleProbesTest {
         var condition = condition(WITHOUT_CNI);
         assertThat(condition.health()).isEqualTo(Health.WAITING_FOR_CNI);
         assertThat(condition.faultTolerance().text())
-                .isEqualTo("may lose 1 of 3 etcd, 0 of 1 control plane");
+                .isEqualTo("can lose 1 of 3 etcd members and 0 of 1 servers");
         assertThat(texts(condition)).contains("w2 worker: " + NO_CNI);
     }
 
