@@ -12,11 +12,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "apply",
         description =
-                "Brings the cluster to what the spec says, and shows how it goes. Ctrl-C detaches;"
-                        + " the operation goes on.",
+                "Create or update a cluster so that it matches the spec, and show the progress."
+                        + " Ctrl-C detaches; the operation continues on the controller.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  davit apply -f cluster.yaml",
+            "  davit apply -f cluster.yaml --dry-run",
+            "  davit apply -f cluster.yaml -y --timeout 20m",
             "  davit apply -f cluster.yaml --detach",
             "  davit apply -f cluster.yaml --yes --unreachable worker-3",
             "  davit apply -f cluster.yaml --replace worker-2"
@@ -31,9 +33,16 @@ final class ApplyCommand implements Callable<Integer> {
             names = "--plan-digest",
             paramLabel = "DIGEST",
             description =
-                    "Refuse if the plan is no longer the one with this digest (davit plan -o"
-                            + " json).")
+                    "Apply only if the plan still has this digest, as printed by `davit plan -o"
+                            + " json`.")
     private String planDigest = "";
+
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Show the plan and change nothing. The output and the exit codes are those of"
+                            + " `davit plan`: 2 means that there are changes.")
+    private boolean dryRun;
 
     @Mixin private RemovalOptions removal = new RemovalOptions();
 
@@ -48,7 +57,12 @@ final class ApplyCommand implements Callable<Integer> {
         }
     }
 
-    private int apply(Connection controller) {
+    int apply(Connection controller) {
+        if (dryRun) {
+            var plan = PlanCommand.request(spec, downtime, removal);
+            return PlanCommand.show(
+                    controller.ask(c -> c.clusters().plan(plan)), output.out(), start.verbose());
+        }
         var request =
                 ApplyRequest.newBuilder()
                         .setSpecYaml(spec.yaml())

@@ -40,12 +40,10 @@ record ClusterChange(
         var answer = call.ask("", List.of());
         if (answer.hasNeedsApproval()) {
             Plan plan = answer.getNeedsApproval();
-            Confirmation.tell(out, plan);
-            if (!approved && !Confirmation.ofChange(out, plan, word, option)) {
+            if (approved) {
+                Confirmation.tell(out, plan, start.verbose());
+            } else if (!Confirmation.ofChange(out, plan, start.verbose(), word, option)) {
                 return ExitCode.FAILED;
-            }
-            if (approved && plan.getConcernsCount() > 0 && !out.json()) {
-                out.line(PlanText.concerns(plan));
             }
             var removals = plan.getRemovalsList().stream().map(Removal::getHostId).toList();
             answer = call.ask(plan.getDigest(), removals);
@@ -63,7 +61,7 @@ record ClusterChange(
                 out.show(
                         answer,
                         () -> {
-                            out.line(PlanText.of(plan).stripTrailing());
+                            out.line(PlanText.of(plan, start.verbose()).stripTrailing());
                             if (plan.getOwnCni()) {
                                 NextSteps.tell(out, controller, plan.getCluster());
                             }
@@ -73,8 +71,8 @@ record ClusterChange(
             case NEEDS_APPROVAL ->
                     failed(
                             answer,
-                            "Other hosts would leave now than those that were approved; nothing was"
-                                    + " touched.\n"
+                            "The hosts to remove have changed since the approval, so nothing was"
+                                    + " changed. Run the command again to review them.\n"
                                     + PlanText.removals(answer.getNeedsApproval()));
             case REFUSED -> failed(answer, PlanText.refused(answer.getRefused().getWhyList()));
             case INVALID ->

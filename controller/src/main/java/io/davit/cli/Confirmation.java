@@ -6,19 +6,16 @@ import io.davit.cli.view.PlanText;
 import io.davit.proto.operator.v1.Plan;
 import java.io.Console;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Asks a person before hosts go, or change. */
 final class Confirmation {
 
     private Confirmation() {}
 
-    /** Prints what is to be known also by somebody who is not asked. */
-    static void tell(Output out, Plan plan) {
-        String notices = PlanText.notices(plan);
-        if (!notices.isEmpty() && !out.json()) {
-            out.line(notices + "\n");
+    /** Prints the impact and the warnings of a plan that was approved on the command line. */
+    static void tell(Output out, Plan plan, boolean verbose) {
+        if (!out.json()) {
+            out.line(PlanText.notices(plan, verbose) + "\n");
         }
     }
 
@@ -31,15 +28,16 @@ final class Confirmation {
      */
     static boolean ofPlan(Output out, Plan plan, boolean yes, String word, String what) {
         if (yes) {
-            tell(out, plan);
+            tell(out, plan, true);
             return true;
         }
         return approved(
                 out,
-                PlanText.of(plan).stripTrailing(),
+                // The impact is repeated, so that it is on the screen next to the prompt.
+                (PlanText.of(plan) + "\n" + PlanText.impact(plan)).stripTrailing(),
                 word,
-                "nobody has approved that " + what,
-                "say --yes");
+                "approval is required (" + what + ")",
+                "review the plan above, then run the command again with --yes");
     }
 
     /**
@@ -48,18 +46,15 @@ final class Confirmation {
      * @param word what a person types to approve
      * @param option that says so on the command line
      */
-    static boolean ofChange(Output out, Plan plan, String word, String option) {
+    static boolean ofChange(Output out, Plan plan, boolean verbose, String word, String option) {
         return approved(
                 out,
-                Stream.of(PlanText.removals(plan), PlanText.concerns(plan))
-                        .filter(part -> !part.isEmpty())
-                        .collect(Collectors.joining("\n"))
-                        .stripTrailing(),
+                PlanText.of(plan, verbose).stripTrailing(),
                 word,
                 plan.getRemovalsCount() > 0
-                        ? "nobody has approved what goes"
-                        : "nobody has approved what may break",
-                "look at it with davit plan, then say " + option);
+                        ? "approval is required to remove hosts or nodes"
+                        : "approval is required because the change may break workloads or clients",
+                "review the plan above, then run the command again with " + option);
     }
 
     /**
@@ -75,13 +70,14 @@ final class Confirmation {
                         ? Optional.empty()
                         : Optional.ofNullable(System.console()).filter(Console::isTerminal);
         if (person.isEmpty()) {
-            throw new CliException(ExitCode.FAILED, "cannot go on: " + why + "\n" + shown, remedy);
+            throw new CliException(
+                    ExitCode.FAILED, "cannot continue: " + why + "\n" + shown, remedy);
         }
         out.line(shown);
-        if (word.equals(person.get().readLine("Type %s to go on: ", word))) {
+        if (word.equals(person.get().readLine("Type %s to continue: ", word))) {
             return true;
         }
-        out.line("Not approved; nothing was touched.");
+        out.line("Not approved; nothing was changed.");
         return false;
     }
 }

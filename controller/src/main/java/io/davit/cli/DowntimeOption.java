@@ -8,8 +8,8 @@ final class DowntimeOption {
     @Option(
             names = "--allow-downtime",
             description =
-                    "Accept that a service which stands alone (one-member etcd, only server) is"
-                            + " away meanwhile.")
+                    "Allow the change to interrupt a service that has no redundancy, such as the"
+                            + " only server or a single etcd member.")
     private boolean allowed;
 
     boolean isAllowed() {

@@ -5,14 +5,16 @@ import io.davit.cli.client.Connection;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.client.Refusals;
 import io.davit.cli.view.LivePicture;
-import io.davit.cli.view.PlanText;
 import io.davit.cli.view.Progress;
 import io.davit.cli.view.ProgressSummary;
+import io.davit.cli.view.ResultText;
 import io.davit.cli.view.Screen;
+import io.davit.controller.spec.DurationText;
 import io.davit.proto.operator.v1.Operation;
 import io.davit.proto.operator.v1.OperationEvent;
 import io.davit.proto.operator.v1.OperationState;
 import io.davit.proto.operator.v1.WatchOperationRequest;
+import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.OutputStream;
@@ -25,9 +27,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Follows an operation to its end. On a terminal a live picture, else a line per event; then where
- * its time went. A controller that goes away meanwhile is asked again for a minute: the operation
- * goes on without the one who watches.
+ * Follows an operation until it ends or the timeout expires. If the connection to the controller
+ * breaks, it reconnects for up to a minute; the operation continues meanwhile.
  */
 final class OperationFollower {
 
@@ -36,12 +37,19 @@ final class OperationFollower {
 
     private final Output out;
     private final Connection controller;
-    private final Screen screen;
+    private final Display display;
 
-    OperationFollower(Output out, Connection controller, Screen screen) {
+    /**
+     * How to show an operation.
+     *
+     * @param timeout how long to wait for the end; empty for no limit
+     */
+    record Display(Screen screen, boolean verbose, Optional<Duration> timeout) {}
+
+    OperationFollower(Output out, Connection controller, Display display) {
         this.out = out;
         this.controller = controller;
-        this.screen = screen;
+        this.display = display;
     }
 
     /** Shows how it goes, and how it ended. */
@@ -67,12 +75,14 @@ final class OperationFollower {
 
     /** The exit code by how it ended. */
     private int until(String operationId, Ending ending) {
-        var live = LivePicture.on(out.json() ? silent() : System.out, screen);
+        var live =
+                LivePicture.on(
+                        out.json() ? silent() : System.out, display.screen(), display.verbose());
         var detached =
                 new Thread(() -> {
                     live.close();
                     out.line(
-                            "\nDetached. The operation goes on; watch it again: davit operations watch %s"
+                            "\nDetached. The operation continues. To reattach: davit operations watch %s"
                                     .formatted(operationId));
                 });
         Runtime.getRuntime().addShutdownHook(detached);
@@ -95,16 +105,11 @@ final class OperationFollower {
     }
 
     private void tell(Operation ended, Progress progress) {
-        ProgressSummary.of(progress).forEach(out::line);
-        out.line(ending(ended));
-        if (ended.getNextVersionsCount() > 0) {
-            out.line(
-                    "Not begun: %s; apply the same file again, and it goes on."
-                            .formatted(String.join(", then ", ended.getNextVersionsList())));
+        if (display.verbose() || display.screen().size().isPresent()) {
+            ProgressSummary.of(progress).forEach(out::line);
         }
-        if (!ended.getWayBack().isEmpty()) {
-            out.line("Way back: " + ended.getWayBack());
-        }
+        Operation withSteps = ended.toBuilder().clearSteps().addAllSteps(progress.steps()).build();
+        out.line(ResultText.of(withSteps, display.verbose()));
         boolean asTheSpecWants =
                 ended.getState() == OperationState.OPERATION_STATE_DONE
                         && ended.getSnapshot().isEmpty()
@@ -112,16 +117,20 @@ final class OperationFollower {
         if (asTheSpecWants) {
             NextSteps.tellOnceSettled(out, controller, ended.getCluster());
         }
+        ResultText.nextCommand(withSteps).ifPresent(out::line);
     }
 
     private Operation follow(String operationId, LivePicture live) {
         long brokenSince = 0;
+        Optional<Deadline> deadline =
+                display.timeout().map(it -> Deadline.after(it.toMillis(), TimeUnit.MILLISECONDS));
         while (true) {
             boolean heard = false;
             try {
                 Iterator<OperationEvent> events =
                         controller
                                 .operations()
+                                .withDeadline(deadline.orElse(null))
                                 .watch(
                                         WatchOperationRequest.newBuilder()
                                                 .setOperationId(operationId)
@@ -135,6 +144,9 @@ final class OperationFollower {
                     }
                 }
             } catch (StatusRuntimeException e) {
+                if (deadline.filter(Deadline::isExpired).isPresent()) {
+                    throw timedOut(operationId, live.progress());
+                }
                 boolean away =
                         e.getStatus().getCode() == Status.Code.UNAVAILABLE
                                 || e.getStatus().getCode() == Status.Code.CANCELLED;
@@ -147,9 +159,9 @@ final class OperationFollower {
             if (now - brokenSince > PATIENCE.toNanos()) {
                 throw new CliException(
                         ExitCode.UNREACHABLE,
-                        "cannot watch operation %s: the controller has been away for %d s"
+                        "cannot watch operation %s: the controller has been unreachable for %d s"
                                 .formatted(operationId, PATIENCE.toSeconds()),
-                        "what runs on the hosts goes on; see again: davit operations watch %s"
+                        "steps that have started continue on the hosts; when the controller is reachable, run `davit operations watch %s`"
                                 .formatted(operationId));
             }
             LockSupport.parkNanos(PAUSE_NANOS);
@@ -157,61 +169,13 @@ final class OperationFollower {
         }
     }
 
-    private static String ending(Operation ended) {
-        String seconds =
-                Optional.of(ended)
-                        .filter(Operation::hasEndedAt)
-                        .map(o ->
-                                " after %d s"
-                                        .formatted(
-                                                Math.max(
-                                                        0,
-                                                        o.getEndedAt().getSeconds()
-                                                                - o.getStartedAt().getSeconds())))
-                        .orElse("");
-        String causes =
-                ended.getCausesCount() == 0
-                        ? ""
-                        : ":\n" + PlanText.blockers(ended.getCausesList()).stripTrailing();
-        return switch (ended.getState()) {
-            case OPERATION_STATE_DONE -> "Done%s: %s".formatted(seconds, reached(ended));
-            case OPERATION_STATE_NEEDS_APPROVAL ->
-                    """
-                    Operation %1$s needs approval: what is to be done goes beyond what was approved. \
-                    See davit operations watch %1$s, then davit operations approve %1$s%2$s\
-                    """
-                            .formatted(ended.getId(), causes);
-            case OPERATION_STATE_INCOMPLETE ->
-                    "Incomplete%s; %s%s"
-                            .formatted(
-                                    seconds,
-                                    ended.getSnapshot().isEmpty()
-                                            ? "apply again when what is away is back"
-                                            : "no snapshot was taken",
-                                    causes);
-            case OPERATION_STATE_NEEDS_ATTENTION ->
-                    "Operation %1$s needs attention%2$s; then davit operations resume %1$s%3$s"
-                            .formatted(ended.getId(), seconds, causes);
-            case OPERATION_STATE_CANCELLED -> "Cancelled" + seconds + causes;
-            case OPERATION_STATE_PAUSED -> "Paused" + seconds + causes;
-            case OPERATION_STATE_FAILED ->
-                    "Failed%s; davit why %s says more%s".formatted(seconds, ended.getId(), causes);
-            case OPERATION_STATE_RUNNING, OPERATION_STATE_UNSPECIFIED, UNRECOGNIZED ->
-                    "Operation " + ended.getId() + " goes on" + causes;
-        };
-    }
-
-    private static String reached(Operation done) {
-        if (done.getRebootsCount() > 0) {
-            return "%s of cluster %s %s booted anew."
-                    .formatted(
-                            String.join(", ", done.getRebootsList()),
-                            done.getCluster(),
-                            done.getRebootsCount() == 1 ? "has" : "have");
-        }
-        return done.getSnapshot().isEmpty()
-                ? "cluster %s is as the spec wants it.".formatted(done.getCluster())
-                : "snapshot %s of cluster %s is held."
-                        .formatted(done.getSnapshot(), done.getCluster());
+    private CliException timedOut(String requestedId, Progress progress) {
+        String id = requestedId.isEmpty() ? progress.operation().getId() : requestedId;
+        return new CliException(
+                ExitCode.FAILED,
+                "timed out after %s; operation %s continues on the controller"
+                        .formatted(DurationText.of(display.timeout().orElseThrow()), id),
+                "to reattach, run `davit operations watch %1$s`; to cancel it, run `davit operations cancel %1$s`"
+                        .formatted(id));
     }
 }

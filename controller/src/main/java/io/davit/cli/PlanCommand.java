@@ -7,15 +7,18 @@ import io.davit.proto.operator.v1.PlanResponse;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Shows what apply would do; changes nothing anywhere. */
 @Command(
         name = "plan",
         description =
-                "Shows what apply would do, step by step, with reasons and diffs. Changes nothing.",
+                "Show what apply would do: downtime, data loss and the changes by role. Changes"
+                        + " nothing.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  davit plan -f cluster.yaml",
+            "  davit plan -f cluster.yaml --verbose",
             "  davit plan -f cluster.yaml -o json | jq .plan.steps"
         })
 final class PlanCommand implements Callable<Integer> {
@@ -26,25 +29,38 @@ final class PlanCommand implements Callable<Integer> {
 
     @Mixin private RemovalOptions removal = new RemovalOptions();
 
+    @Option(
+            names = {"-v", "--verbose"},
+            description = "Show every step with its reason and diff, and do not shorten tables.")
+    private boolean verbose;
+
     @Mixin private OutputOptions output = new OutputOptions();
 
     @Override
     public Integer call() {
-        var request =
-                PlanRequest.newBuilder()
-                        .setSpecYaml(spec.yaml())
-                        .setFileName(spec.fileName())
-                        .setAllowDowntime(downtime.isAllowed())
-                        .setForceDrain(removal.forceDrain())
-                        .setEraseVolumes(removal.eraseVolumes())
-                        .addAllUnreachable(removal.unreachable())
-                        .setRotateCredentials(spec.rotateCredentials())
-                        .setRotateAgentToken(spec.rotateAgentToken())
-                        .addAllReplace(spec.replace())
-                        .build();
-        PlanResponse answer =
-                ControllerCall.controller(connection -> connection.clusters().plan(request));
-        Output out = output.out();
+        var request = request(spec, downtime, removal);
+        return show(
+                ControllerCall.controller(connection -> connection.clusters().plan(request)),
+                output.out(),
+                verbose);
+    }
+
+    static PlanRequest request(SpecOptions spec, DowntimeOption downtime, RemovalOptions removal) {
+        return PlanRequest.newBuilder()
+                .setSpecYaml(spec.yaml())
+                .setFileName(spec.fileName())
+                .setAllowDowntime(downtime.isAllowed())
+                .setForceDrain(removal.forceDrain())
+                .setEraseVolumes(removal.eraseVolumes())
+                .addAllUnreachable(removal.unreachable())
+                .setRotateCredentials(spec.rotateCredentials())
+                .setRotateAgentToken(spec.rotateAgentToken())
+                .addAllReplace(spec.replace())
+                .build();
+    }
+
+    /** Prints the plan and returns the exit code. */
+    static int show(PlanResponse answer, Output out, boolean verbose) {
         out.show(
                 answer,
                 () ->
@@ -52,7 +68,7 @@ final class PlanCommand implements Callable<Integer> {
                                 answer.getProblemsCount() > 0
                                         ? PlanText.problems(answer.getProblemsList())
                                                 .stripTrailing()
-                                        : PlanText.of(answer.getPlan()).stripTrailing()));
+                                        : PlanText.of(answer.getPlan(), verbose).stripTrailing()));
         if (answer.getProblemsCount() > 0 || answer.getPlan().getBlockersCount() > 0) {
             return ExitCode.FAILED;
         }

@@ -8,19 +8,18 @@ import picocli.CommandLine.Option;
 final class RemovalOptions {
 
     @Option(
-            names = "--yes",
+            names = {"-y", "--yes", "--auto-approve"},
             description =
-                    "Do not ask: hosts that the spec has no more are removed, and an upgrade begins"
-                            + " that may break something. Needed where there is no terminal to ask"
-                            + " at.")
+                    "Do not ask for approval before removing hosts, or before an upgrade that may"
+                        + " break workloads. Without a terminal, such changes require this option.")
     private boolean yes;
 
     @Option(
             names = "--force-drain",
             description =
-                    "Delete Pods that cannot be evicted from a node that leaves: those that a"
-                            + " PodDisruptionBudget holds, after 30 s, and those that nobody would"
-                            + " start anew.")
+                    "When draining a node for removal, delete the Pods that cannot be evicted: Pods"
+                        + " that a PodDisruptionBudget still blocks after 30 s, and Pods that no"
+                        + " controller would re-create.")
     private boolean forceDrain;
 
     @Option(
@@ -35,8 +34,9 @@ final class RemovalOptions {
             names = "--unreachable",
             paramLabel = "NAME",
             description =
-                    "Give this host up: it is away, is in the spec no more, and never comes back."
-                        + " What it knows of the cluster is rotated. May be given more than once.")
+                    "Force-remove this host, which is offline, is no longer in the spec and will"
+                        + " not return. Davit rotates the cluster credentials that the host had."
+                        + " Can be repeated.")
     private List<String> unreachable = new ArrayList<>();
 
     boolean yes() {

@@ -11,16 +11,17 @@ import picocli.CommandLine.Option;
 @Command(
         name = "simulate",
         description = {
-            "Tells from a spec what would still work if machines were lost. Needs no controller,"
-                    + " and touches nothing.",
-            "Without --lose it loses each host alone, and so finds what there is only once."
+            "Show which parts of a cluster would keep working if hosts failed. Reads only the spec;"
+                    + " needs no controller and changes nothing.",
+            "Without --lose, simulates the failure of each host in turn to find single points of"
+                    + " failure."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:everything would still serve",
-            "1:a defect of the davit command itself",
-            "3:something would stop, or the file has problems",
-            "64:the command line is wrong, or there is no such file or host"
+            "0:everything would keep working",
+            "1:internal error in the davit command",
+            "3:a part of the cluster would stop, or the spec is invalid",
+            "64:invalid command line, or the file or host does not exist"
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -35,7 +36,7 @@ final class SimulateCommand implements Callable<Integer> {
             names = "--lose",
             split = ",",
             paramLabel = "HOST",
-            description = "Hosts that are lost, all at once.")
+            description = "The hosts that fail at the same time, separated by commas.")
     private List<String> lost = new ArrayList<>();
 
     @Mixin private OutputOptions output = new OutputOptions();

@@ -36,8 +36,10 @@ final class Simulation {
         if (unknown.isPresent()) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "cannot lose " + unknown.get() + ": the spec has no host of this name",
-                    "one of "
+                    "cannot simulate the loss of "
+                            + unknown.get()
+                            + ": the spec has no host with this name",
+                    "use one of "
                             + spec.hosts().stream()
                                     .map(HostSpec::name)
                                     .collect(Collectors.joining(", ")));
@@ -67,7 +69,7 @@ final class Simulation {
             throw new CliException(
                     ExitCode.FAILED,
                     PlanText.problems(problems).stripTrailing(),
-                    "davit spec validate -f " + file.name());
+                    "fix the spec, then check it with davit spec validate -f " + file.name());
         }
         return read.spec().get().cluster();
     }
@@ -79,12 +81,12 @@ final class Simulation {
             String roles = host.roles().stream().map(Role::text).collect(Collectors.joining(", "));
             rows.add(List.of(host.name(), roles, said(losses.get(i))));
         }
-        out.table(List.of("HOST", "ROLES", "WITHOUT IT"), rows);
+        out.table(List.of("HOST", "ROLES", "IF IT FAILS"), rows);
     }
 
     private static String said(Survival survival) {
         return survival.stopped().isEmpty()
-                ? "everything serves"
+                ? "everything keeps working"
                 : survival.stopped().stream()
                         .map(part -> "no %s (%s)".formatted(part.name(), part.why()))
                         .collect(Collectors.joining("; "));
@@ -92,16 +94,15 @@ final class Simulation {
 
     private static void together(Survival survival, Output out) {
         out.table(
-                List.of("PART", "WITHOUT " + String.join(",", survival.lost()), ""),
+                List.of("PART", "WITHOUT " + String.join(",", survival.lost()), "REASON"),
                 survival.parts().stream()
                         .map(part ->
-                                List.of(
-                                        part.name(),
-                                        part.serves() ? "serves" : "stops",
-                                        part.why()))
+                                List.of(part.name(), part.serves() ? "works" : "stops", part.why()))
                         .toList());
         if (!survival.stopped().isEmpty()) {
-            out.line("Pods run on; nobody starts lost ones elsewhere while the API is away.");
+            out.line(
+                    "Running Pods keep running. While the API is unavailable, Kubernetes does not"
+                            + " reschedule the Pods of failed nodes.");
         }
     }
 

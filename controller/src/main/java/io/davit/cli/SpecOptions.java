@@ -14,10 +14,8 @@ final class SpecOptions {
     @Option(
             names = "--rotate-credentials",
             description =
-                    "All that hosts know of the cluster is made anew: the tokens, and etcd's"
-                            + " authorities. Members, servers and workers restart for it, one"
-                            + " member and one server at a time; what was known before opens"
-                            + " nothing any more.")
+                    "Rotate the cluster's tokens and etcd CAs, which invalidates the old ones. etcd"
+                            + " members and servers restart one at a time; workers also restart.")
     private boolean rotateCredentials;
 
     @Option(
@@ -31,9 +29,8 @@ final class SpecOptions {
             names = "--replace",
             paramLabel = "NAME",
             description =
-                    "This host's machine is gone for good, or was installed anew: the one that"
-                            + " connects from its address now takes its place. May be given more"
-                            + " than once.")
+                    "Replace the machine of this host, which was lost or reinstalled, with the"
+                            + " machine that now connects from the same address. Can be repeated.")
     private List<String> replace = new ArrayList<>();
 
     /** The file's content, read now. */

@@ -9,13 +9,19 @@ import picocli.CommandLine.Option;
 /** The options of every command that starts an operation. */
 final class StartOptions {
 
-    @Option(names = "--detach", description = "Start the operation, print its id, do not watch.")
+    @Option(
+            names = "--detach",
+            description = "Start the operation, print its ID and exit without waiting.")
     private boolean detach;
 
     @Mixin private WatchOptions watch = new WatchOptions();
 
     OperationFollower watch(Connection controller, Output out) {
         return new OperationFollower(out, controller, watch.screen());
+    }
+
+    boolean verbose() {
+        return watch.verbose();
     }
 
     boolean detaches() {
@@ -34,7 +40,7 @@ final class StartOptions {
                     answer,
                     () ->
                             out.line(
-                                    "operation %s runs; see davit operations watch %s"
+                                    "operation %s started; to follow it: davit operations watch %s"
                                             .formatted(operationId, operationId)));
             return ExitCode.OK;
         }

@@ -13,9 +13,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "why",
         description =
-                "Tells what a host, a cluster or an operation waits for or lacks: the probe, the"
-                    + " last error, the last lines of the log, the deadline; and what is known to"
-                    + " be behind it, with a remedy.",
+                "Explain why a host or cluster is unhealthy, or what an operation is waiting for."
+                        + " Shows the error, recent log lines, the likely cause and a remedy.",
         footerHeading = "%nExamples:%n",
         footer = {"  davit why prod", "  davit why prod/worker-3", "  davit why 3f9a01c2"})
 final class WhyCommand implements Callable<Integer> {
@@ -23,8 +22,8 @@ final class WhyCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "HOST|CLUSTER|OPERATION",
             description =
-                    "A host by its name, CLUSTER/NAME or the first digits of its id; a cluster's"
-                            + " name; or an operation's id.")
+                    "A host (NAME, CLUSTER/NAME or the first digits of its ID), a cluster name, or"
+                            + " an operation ID.")
     private String subject = "";
 
     @Mixin private OutputOptions output = new OutputOptions();

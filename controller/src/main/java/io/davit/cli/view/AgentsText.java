@@ -1,5 +1,7 @@
 package io.davit.cli.view;
 
+import static io.davit.cli.view.Words.orDash;
+
 import io.davit.proto.operator.v1.AgentPackage;
 import io.davit.proto.operator.v1.AgentsUpgrade;
 import io.davit.proto.operator.v1.Blocker;
@@ -27,14 +29,14 @@ public final class AgentsText {
                         name(agent),
                         orDash(agent.getVersion()),
                         orDash(shortBuild(agent.getVersion(), agent.getBuild())),
-                        agent.getState(),
+                        offline(agent.getState()),
                         agent.getRemedy());
             }
             text.append(rows);
         }
         text.append("controller ").append(answer.getControllerVersion()).append('\n');
         for (AgentPackage each : answer.getPackagesList()) {
-            text.append("has agent ")
+            text.append("available agent build: ")
                     .append(each.getBuild())
                     .append(" for ")
                     .append(each.getArch())
@@ -44,7 +46,7 @@ public final class AgentsText {
         if (answer.getOutdated() > 0) {
             text.append(answer.getOutdated())
                     .append(answer.getOutdated() == 1 ? " agent is" : " agents are")
-                    .append(" outdated: davit agents upgrade\n");
+                    .append(" outdated; run `davit agents upgrade`\n");
         }
         if (answer.hasNewestUpgrade() && !answer.getNewestUpgrade().getState().equals("done")) {
             text.append(upgrade(answer.getNewestUpgrade()));
@@ -52,14 +54,14 @@ public final class AgentsText {
         return text.toString();
     }
 
+    private static String offline(String state) {
+        return state.equals("away") ? "offline" : state;
+    }
+
     private static String name(HostAgent agent) {
         return agent.getCluster().isEmpty()
                 ? agent.getHostname()
                 : agent.getCluster() + "/" + agent.getNameInCluster();
-    }
-
-    private static String orDash(String text) {
-        return text.isEmpty() ? "-" : text;
     }
 
     /** Without the version, which stands before it. */
@@ -82,7 +84,7 @@ public final class AgentsText {
                     .forEach(logged -> text.append("    | ").append(logged).append('\n'));
         }
         if (!upgrade.getWaitsFor().isEmpty()) {
-            text.append("  waits: ").append(upgrade.getWaitsFor()).append('\n');
+            text.append("  waiting: ").append(upgrade.getWaitsFor()).append('\n');
         }
         return text.append(causes(upgrade.getCausesList())).toString();
     }
@@ -98,7 +100,10 @@ public final class AgentsText {
                                         Lengths.between(host.getStartedAt(), host.getEndedAt()))
                         : host.getDetail();
         return "%s: %s%s"
-                .formatted(host.getName(), host.getState(), what.isEmpty() ? "" : ", " + what);
+                .formatted(
+                        host.getName(),
+                        offline(host.getState()),
+                        what.isEmpty() ? "" : ", " + what);
     }
 
     /** What an upgrade would do. */

@@ -73,9 +73,8 @@ final class HostRows {
     }
 
     private StyledLine what(StyledLine line, HostProgress host, OperationStep step) {
-        boolean several = host.roles().contains(",") || host.roles().isEmpty();
-        String title = several ? Steps.titleWithRole(step) : Steps.title(step);
-        String detail = step.getDetail().isEmpty() ? "" : ": " + step.getDetail();
+        String title = Steps.title(step);
+        String detail = Steps.detail(step);
         return switch (host.state()) {
             case FAILED ->
                     line.add(
@@ -90,18 +89,18 @@ final class HostRows {
             case WORKING ->
                     switch (step.getState()) {
                         case STEP_STATE_RETRYING ->
-                                line.add("tries again to " + title + detail, Tone.CARE);
+                                line.add("retrying: " + title + detail, Tone.CARE);
                         case STEP_STATE_UNKNOWN ->
-                                line.add("lost contact at " + title + detail, Tone.CARE);
+                                line.add("connection lost: " + title + detail, Tone.CARE);
                         default -> line.add(title + detail);
                     };
             case WAITING -> {
                 var waited = waitedFor(host);
                 yield waited.isPresent()
-                        ? line.add("waits for " + Steps.placed(waited.get()), Tone.FAINT)
+                        ? line.add("waiting on " + Steps.placed(waited.get()), Tone.FAINT)
                         : line.add("next: " + title, Tone.FAINT);
             }
-            case STOPPED -> line.add("stopped before " + title + detail, Tone.FAINT);
+            case STOPPED -> line.add("skipped: " + title + detail, Tone.FAINT);
             case DONE -> line;
         };
     }
@@ -138,9 +137,9 @@ final class HostRows {
         String text =
                 switch (state) {
                     case DONE -> count + "done";
-                    case WAITING -> count + (hosts.size() == 1 ? "waits" : "wait") + reasons(hosts);
-                    case STOPPED -> count + "stopped, since a step they need failed";
-                    case WORKING -> count + "at work";
+                    case WAITING -> count + "waiting" + reasons(hosts);
+                    case STOPPED -> count + "stopped because an earlier step failed";
+                    case WORKING -> count + "in progress";
                     case FAILED -> count + "failed";
                 };
         return new StyledLine()
@@ -160,7 +159,7 @@ final class HostRows {
                                 .formatted(
                                         hosts.size(),
                                         hosts.size() == 1 ? "" : "s",
-                                        state == State.FAILED ? "failed" : "at work",
+                                        state == State.FAILED ? "failed" : "in progress",
                                         names,
                                         hosts.size() > MOST_NAMED ? ", …" : ""),
                         Tone.FAINT);
@@ -184,8 +183,8 @@ final class HostRows {
                                 .limit(2)
                                 .map(entry ->
                                         counts.size() == 1 && entry.getValue() == hosts.size()
-                                                ? "for " + entry.getKey()
-                                                : "%d for %s"
+                                                ? "on " + entry.getKey()
+                                                : "%d on %s"
                                                         .formatted(
                                                                 entry.getValue(), entry.getKey()))
                                 .toList());

@@ -1,15 +1,8 @@
 package io.davit.cli.view;
 
 import io.davit.proto.operator.v1.OperationEvent;
-import io.davit.proto.operator.v1.OperationStep;
-import io.davit.proto.operator.v1.StepState;
 import java.io.PrintStream;
-import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -21,13 +14,12 @@ import java.util.concurrent.TimeUnit;
  * overwrites line by line, so nothing flickers; no line is longer than the screen is wide, so none
  * wraps. After a resize, when nobody can know where the old lines went, the screen is cleared.
  *
- * <p>Where only lines can be written each change of a step is a line, and after a while without one
- * a line says what is waited for.
+ * <p>Without a terminal, and in verbose mode, {@link ProgressLog} prints lines instead.
  */
 public final class LivePicture implements AutoCloseable {
 
     private static final long FRAME_MILLIS = 250;
-    private static final Duration SILENCE = Duration.ofSeconds(30);
+
     private static final String HIDE_CURSOR = "\u001b[?25l";
     private static final String SHOW_CURSOR = "\u001b[?25h";
     private static final String CLEAR_LINE_END = "\u001b[K";
@@ -39,24 +31,25 @@ public final class LivePicture implements AutoCloseable {
     private final InstantSource clock;
     private final boolean pictures;
     private final Progress progress = new Progress();
-    private final Map<String, StepState> told = new HashMap<>();
+    private final ProgressLog log;
     private final ScheduledExecutorService frames =
             Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
     private boolean begun;
-    private Instant lastTold = Instant.MAX;
+
     private int drawn;
     private Screen.Size drawnOn = Screen.Size.USUAL;
 
-    LivePicture(PrintStream out, Screen screen, InstantSource clock) {
+    LivePicture(PrintStream out, Screen screen, InstantSource clock, boolean verbose) {
         this.out = out;
         this.screen = screen;
         this.clock = clock;
-        this.pictures = screen.size().isPresent();
+        this.pictures = screen.size().isPresent() && !verbose;
+        this.log = new ProgressLog(this::line, clock, verbose);
     }
 
     /** Draws by itself from now on. */
-    public static LivePicture on(PrintStream out, Screen screen) {
-        var picture = new LivePicture(out, screen, InstantSource.system());
+    public static LivePicture on(PrintStream out, Screen screen, boolean verbose) {
+        var picture = new LivePicture(out, screen, InstantSource.system(), verbose);
         var unused =
                 picture.frames.scheduleAtFixedRate(
                         picture::tick, FRAME_MILLIS, FRAME_MILLIS, TimeUnit.MILLISECONDS);
@@ -70,39 +63,16 @@ public final class LivePicture implements AutoCloseable {
 
     /** Takes an event in. */
     public synchronized void take(OperationEvent event) {
-        var before = progress.operation().getNextVersionsList();
-        String wayBack = progress.operation().getWayBack();
         progress.take(event);
         begun = true;
-        if (pictures) {
-            return;
-        }
-        if (progress.operation().getNextVersionsCount() < before.size()) {
-            line("all hosts are well; next is " + before.getFirst());
-        }
-        if (event.hasSnapshot()
-                && !List.of("", wayBack).contains(event.getSnapshot().getWayBack())) {
-            line("way back: " + event.getSnapshot().getWayBack());
-        }
-        var start = OperationTimes.instant(progress.operation().getStartedAt());
-        List<OperationStep> steps =
-                event.hasStep()
-                        ? List.of(event.getStep())
-                        : event.hasSnapshot() ? event.getSnapshot().getStepsList() : List.of();
-        for (OperationStep step : steps) {
-            if (told.put(Steps.id(step), step.getState()) != step.getState()) {
-                PlainLines.of(step, start).ifPresent(this::line);
-            }
-        }
-        if (lastTold.equals(Instant.MAX)) {
-            lastTold = clock.instant();
+        if (!pictures) {
+            log.take(event);
         }
     }
 
     private void line(String text) {
         out.println(SafeText.of(text));
         out.flush();
-        lastTold = clock.instant();
     }
 
     /** A frame, or where there are none a sign of life. */
@@ -112,9 +82,8 @@ public final class LivePicture implements AutoCloseable {
         }
         if (pictures) {
             draw();
-        } else if (!lastTold.equals(Instant.MAX)
-                && Duration.between(lastTold, clock.instant()).compareTo(SILENCE) >= 0) {
-            PlainLines.stillThere(progress, clock.instant()).ifPresent(this::line);
+        } else {
+            log.tick(progress);
         }
     }
 
@@ -155,6 +124,7 @@ public final class LivePicture implements AutoCloseable {
     @Override
     public synchronized void close() {
         frames.shutdownNow();
+        log.flush();
         if (drawn > 0) {
             out.print(SHOW_CURSOR);
             out.flush();

@@ -1,6 +1,5 @@
 package io.davit.cli.view;
 
-import com.google.protobuf.Timestamp;
 import io.davit.proto.operator.v1.OperationStep;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,10 +14,10 @@ public final class PlainLines {
     public static Optional<String> of(OperationStep step, Instant operationStart) {
         String word =
                 switch (step.getState()) {
-                    case STEP_STATE_RUNNING -> step.getDetail().isEmpty() ? "starts" : "...";
+                    case STEP_STATE_RUNNING -> step.getDetail().isEmpty() ? "started" : "running";
                     case STEP_STATE_CHANGED -> "done";
                     case STEP_STATE_UNCHANGED -> "unchanged";
-                    case STEP_STATE_RETRYING -> "retries";
+                    case STEP_STATE_RETRYING -> "retrying";
                     case STEP_STATE_BLOCKED -> "BLOCKED";
                     case STEP_STATE_FAILED -> "FAILED";
                     case STEP_STATE_UNKNOWN -> "unknown";
@@ -31,38 +30,46 @@ public final class PlainLines {
         if (word.isEmpty()) {
             return Optional.empty();
         }
-        Timestamp at = Steps.over(step) ? step.getEndedAt() : step.getStartedAt();
         String line =
-                line(operationStart, OperationTimes.instant(at), Steps.host(step), word, step);
+                timed(
+                        operationStart,
+                        Steps.changedAt(step),
+                        "%-10s  %-9s  %s%s"
+                                .formatted(
+                                        Steps.host(step),
+                                        word,
+                                        Steps.title(step),
+                                        Steps.detail(step)));
         return Optional.of(
                 step.getRemedy().isEmpty() ? line : line + "\n          → " + step.getRemedy());
     }
 
-    /** What is waited for while nothing changes; empty when nothing is in hand. */
-    public static Optional<String> stillThere(Progress progress, Instant now) {
-        var ahead = new CriticalPath(progress.steps()).ahead(now);
+    /** Returns a line that says what the operation is waiting for. */
+    static String waiting(Progress progress, Instant now) {
+        Instant start = OperationTimes.instant(progress.operation().getStartedAt());
+        var steps = progress.steps();
+        String done =
+                "%d of %d steps done"
+                        .formatted(steps.stream().filter(Steps::well).count(), steps.size());
+        var ahead = new CriticalPath(steps).ahead(now);
         if (ahead.isEmpty()) {
-            return Optional.empty();
+            return timed(start, now, "waiting for the controller to continue (" + done + ")");
         }
         var step = ahead.getFirst();
-        Instant start = OperationTimes.instant(progress.operation().getStartedAt());
-        return Optional.of(
-                "%s (for %s; then %d more steps)"
+        return timed(
+                start,
+                now,
+                "still running after %s: %s%s (%s)"
                         .formatted(
-                                line(start, now, Steps.host(step), "waits", step),
                                 OperationTimes.age(step.getStartedAt(), now),
-                                ahead.size() - 1));
+                                Steps.placed(step),
+                                Steps.detail(step),
+                                done));
     }
 
-    private static String line(
-            Instant start, Instant at, String host, String word, OperationStep step) {
+    /** Puts the time since the start of the operation before a text. */
+    static String timed(Instant start, Instant at, String text) {
         double seconds = Duration.between(start, at).toMillis() / 1000.0;
-        return "%7.1fs  %-10s  %-9s  %s%s"
-                .formatted(
-                        Math.max(0, seconds),
-                        host,
-                        word,
-                        Steps.titleWithRole(step),
-                        step.getDetail().isEmpty() ? "" : ": " + step.getDetail());
+        return "%7.1fs  %s".formatted(Math.max(0, seconds), text);
     }
 }

@@ -63,7 +63,7 @@ public final class ProgressPicture {
         lines.add(criticalLine());
         String wayBack = progress.operation().getWayBack();
         if (!wayBack.isEmpty() && height > HEAD + 1) {
-            lines.add(new StyledLine().add("way back: " + wayBack));
+            lines.add(new StyledLine().add("rollback: " + wayBack));
         }
         lines.addAll(hostLines(height - lines.size(), width));
         lines.addAll(log(height - lines.size()));
@@ -118,7 +118,7 @@ public final class ProgressPicture {
         int after = ahead.size() - 1;
         String rest =
                 after == 0
-                        ? "; it is the last"
+                        ? "; this is the last step"
                         : "; then %d more step%s".formatted(after, after == 1 ? "" : "s");
         return new StyledLine()
                 .add("critical path  ", Tone.FAINT)
@@ -232,7 +232,7 @@ public final class ProgressPicture {
                                 lines.add(
                                         new StyledLine()
                                                 .add(Steps.host(step) + " | ", Tone.FAINT)
-                                                .add(line)));
+                                                .add(LogLines.summary(line))));
             }
         }
         int fits = Math.min(MOST_LOG_LINES, room - 1);

@@ -40,7 +40,7 @@ public final class ProgressSummary {
                 progress.hosts().stream()
                         .sorted(Comparator.comparing(HostProgress::took).reversed())
                         .toList();
-        lines.add("Hosts, from their first step to their last:");
+        lines.add("Time per host:");
         var columns = new Columns("  ");
         hosts.stream()
                 .limit(MOST_HOSTS)
@@ -53,7 +53,7 @@ public final class ProgressSummary {
         columns.toString().lines().forEach(lines::add);
         if (hosts.size() > MOST_HOSTS) {
             lines.add(
-                    "  and %d more, each %s at most"
+                    "  and %d more, at most %s each"
                             .formatted(
                                     hosts.size() - MOST_HOSTS,
                                     seconds(hosts.get(MOST_HOSTS).took()).strip()));
@@ -91,7 +91,7 @@ public final class ProgressSummary {
                         lines.add("  " + seconds(leg.added()) + "  " + Steps.placed(leg.step())));
         if (!rest.isEmpty()) {
             lines.add(
-                    "  %s  in %d shorter step%s on it"
+                    "  %s  in %d shorter step%s"
                             .formatted(
                                     seconds(sum(rest)), rest.size(), rest.size() == 1 ? "" : "s"));
         }

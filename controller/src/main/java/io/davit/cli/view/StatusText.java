@@ -22,7 +22,8 @@ public final class StatusText {
 
     public static String of(StatusResponse answer) {
         if (answer.getClustersCount() == 0) {
-            return "No cluster yet: davit apply -f cluster.yaml\n" + notes(answer);
+            return "No clusters yet. To create one, run `davit apply -f cluster.yaml`.\n"
+                    + notes(answer);
         }
         var text = new StringBuilder();
         answer.getClustersList().forEach(cluster -> one(cluster, answer.getAskedAt(), text));
@@ -62,7 +63,7 @@ public final class StatusText {
         }
         if (!cluster.getRunningOperation().isEmpty()) {
             text.append("  operation ").append(cluster.getRunningOperation());
-            text.append(" runs: davit operations watch ")
+            text.append(" is running; to follow it: davit operations watch ")
                     .append(cluster.getRunningOperation())
                     .append('\n');
         }
@@ -77,7 +78,9 @@ public final class StatusText {
                 .forEach(it -> text.append("  ! ").append(it.getError()).append('\n'));
         text.append(hosts(cluster, now));
         if (cluster.getHealth().equals("degraded") || cluster.getHealth().equals("down")) {
-            text.append("  → davit why ").append(cluster.getName()).append('\n');
+            text.append("  → for causes and remedies: davit why ")
+                    .append(cluster.getName())
+                    .append('\n');
         }
         text.append(next(cluster));
     }
@@ -90,7 +93,7 @@ public final class StatusText {
         var extremes = new ArrayList<String>();
         if (cluster.hasOldestReport()) {
             extremes.add(
-                    "oldest report %s (%s)"
+                    "oldest health report: %s ago (%s)"
                             .formatted(
                                     Lengths.of(cluster.getOldestReport().getAge().getSeconds()),
                                     cluster.getOldestReport().getHost()));
@@ -100,7 +103,7 @@ public final class StatusText {
             boolean over = nearest.getNotAfter().getSeconds() < now.getSeconds();
             String length = Lengths.between(now, nearest.getNotAfter());
             extremes.add(
-                    "first certificate to end: %s of %s, %s"
+                    "earliest certificate expiry: %s on %s, %s"
                             .formatted(
                                     nearest.getSlot(),
                                     nearest.getHost(),
@@ -118,7 +121,7 @@ public final class StatusText {
                 columns.row(
                         host.getName(),
                         host.getAddress(),
-                        host.getConnection(),
+                        connection(host),
                         seen(host),
                         String.join(",", host.getRolesList()),
                         "-",
@@ -129,7 +132,7 @@ public final class StatusText {
                 columns.row(
                         first ? host.getName() : "",
                         first ? host.getAddress() : "",
-                        first ? host.getConnection() : "",
+                        first ? connection(host) : "",
                         first ? seen(host) : "",
                         role.getRole(),
                         role.hasSince() ? Lengths.between(role.getSince(), now) : "-",
@@ -138,6 +141,10 @@ public final class StatusText {
             }
         }
         return columns;
+    }
+
+    private static String connection(HostStatus host) {
+        return host.getConnection().equals("away") ? "offline" : host.getConnection();
     }
 
     private static String seen(HostStatus host) {
@@ -153,7 +160,7 @@ public final class StatusText {
         String detail = role.getDetail().isEmpty() ? "" : " " + role.getDetail();
         if (!role.getOk()) {
             boolean cni = role.getState().equals(WAITING_FOR_CNI);
-            return (cni ? WAITING_FOR_CNI : "NOT OK") + detail;
+            return (cni ? WAITING_FOR_CNI : "UNHEALTHY") + detail;
         }
         return "ok" + detail;
     }
@@ -166,7 +173,7 @@ public final class StatusText {
         var text = new StringBuilder();
         if (cluster.getHealth().equals(WAITING_FOR_CNI)) {
             text.append(WAITING_FOR_CNI)
-                    .append(": the API is ready and every node has joined; pods start when a CNI")
+                    .append(": the API is ready and every node has joined; Pods start when a CNI")
                     .append(" is installed (network.cni is none).\n");
         }
         cluster.getNextStepsList().forEach(step -> text.append("  → ").append(step).append('\n'));

@@ -1,8 +1,14 @@
 package io.davit.cli.view;
 
 import io.davit.proto.operator.v1.OperationStep;
+import io.davit.proto.operator.v1.PlannedStep;
 import io.davit.proto.operator.v1.StepState;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Set;
 
 /** What the states of an operation's steps mean, and how steps are called. */
@@ -50,18 +56,45 @@ final class Steps {
         return step.getStep().getHost().isEmpty() ? "controller" : step.getStep().getHost();
     }
 
-    /** "run k3s", and with the role in front where a host has several. */
+    /** Returns when the step entered its current state, as far as the controller reports it. */
+    static Instant changedAt(OperationStep step) {
+        return OperationTimes.instant(
+                over(step) && step.hasEndedAt() ? step.getEndedAt() : step.getStartedAt());
+    }
+
+    /** Returns the step's role, or "node" for a change that a server makes to a Node object. */
+    static String role(PlannedStep step) {
+        return step.getKind().equals("RunAction") && step.getWhat().startsWith("node-")
+                ? "node"
+                : step.getRole();
+    }
+
+    /** Groups the steps by host and role, in the order of the plan. */
+    static Collection<List<PlannedStep>> byHostAndRole(List<PlannedStep> steps) {
+        var groups = new LinkedHashMap<List<String>, List<PlannedStep>>();
+        for (PlannedStep step : steps) {
+            groups.computeIfAbsent(List.of(step.getHost(), role(step)), _ -> new ArrayList<>())
+                    .add(step);
+        }
+        return groups.values();
+    }
+
     static String title(OperationStep step) {
-        return PlanText.verb(step.getStep()) + " " + step.getStep().getWhat();
+        return title(step.getStep());
     }
 
-    static String titleWithRole(OperationStep step) {
-        String role = step.getStep().getRole();
-        return role.isEmpty() || role.equals("cluster") ? title(step) : role + " " + title(step);
+    /** Returns the step's name, such as "start k3s". Older controllers do not send one. */
+    static String title(PlannedStep step) {
+        return step.getTitle().isEmpty() ? step.getKind() + " " + step.getWhat() : step.getTitle();
     }
 
-    /** "s1: control-plane run k3s" */
+    /** Returns the step's latest message after a colon; empty if it has none. */
+    static String detail(OperationStep step) {
+        return step.getDetail().isEmpty() ? "" : ": " + step.getDetail();
+    }
+
+    /** Returns the host and the name: "s1: start k3s". */
     static String placed(OperationStep step) {
-        return host(step) + ": " + titleWithRole(step);
+        return host(step) + ": " + title(step);
     }
 }

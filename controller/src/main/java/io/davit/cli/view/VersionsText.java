@@ -1,5 +1,7 @@
 package io.davit.cli.view;
 
+import static io.davit.cli.view.Words.orDash;
+
 import com.google.protobuf.Timestamp;
 import io.davit.proto.operator.v1.VersionSource;
 import io.davit.proto.operator.v1.VersionsResponse;
@@ -35,8 +37,8 @@ public final class VersionsText {
         }
         if (answer.getSourcesCount() == 0) {
             text.append(
-                    "nobody tells versions: artifacts.k3s is a mirror; name artifacts.k3s-channels"
-                            + " or artifacts.k3s-releases in the controller's configuration\n");
+                    "no source of version information: artifacts.k3s is a mirror; set"
+                        + " artifacts.k3s-channels or artifacts.k3s-releases in controller.yaml\n");
         }
         answer.getSourcesList().forEach(source -> text.append(told(source, answer.getNow())));
         return text.toString();
@@ -46,11 +48,11 @@ public final class VersionsText {
         String who = source.getKind() + " " + source.getPlace();
         String age =
                 source.hasAnsweredAt()
-                        ? ", asked " + age(now.getSeconds() - source.getAnsweredAt().getSeconds())
+                        ? ", checked " + age(now.getSeconds() - source.getAnsweredAt().getSeconds())
                         : "";
         return source.getFailure().isEmpty()
                 ? "from the " + who + age + "\n"
-                : "! not from the %s now: %s%s\n"
+                : "! cannot query the %s: %s%s\n"
                         .formatted(
                                 who,
                                 source.getFailure(),
@@ -65,9 +67,5 @@ public final class VersionsText {
             return seconds / 60 + "m ago";
         }
         return seconds < 48 * 3600 ? seconds / 3600 + "h ago" : seconds / 86400 + "d ago";
-    }
-
-    private static String orDash(String text) {
-        return text.isEmpty() ? "-" : text;
     }
 }

@@ -1,52 +1,30 @@
 package io.davit.cli.view;
 
+import static io.davit.cli.view.Words.orDash;
+
 import io.davit.proto.operator.v1.LocalVolume;
 import java.util.List;
 import java.util.Locale;
 
-/** Renders the local volumes of a plan: one table for each thing that can happen to them. */
+/** Renders a local volume as a table row. */
 final class VolumesText {
 
     private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
 
+    static final List<String> COLUMNS =
+            List.of("HOST", "VOLUME", "CLAIM", "RECLAIM", "CAPACITY", "USED", "PATH");
+
     private VolumesText() {}
 
-    /** Returns the tables, each after an empty line; empty if there are no volumes. */
-    static String of(List<LocalVolume> volumes) {
-        return table(volumes, "erased", "Volumes that will be ERASED")
-                + table(
-                        volumes,
-                        "deleted-with-pod",
-                        "Ephemeral volumes that Kubernetes deletes with their Pods")
-                + table(
-                        volumes,
-                        "kept",
-                        "Volumes that stay on their hosts' disks (Pods cannot use them while the"
-                                + " host is not a node)");
-    }
-
-    private static String table(List<LocalVolume> volumes, String fate, String heading) {
-        var rows = volumes.stream().filter(it -> it.getFate().equals(fate)).toList();
-        if (rows.isEmpty()) {
-            return "";
-        }
-        var columns = new Columns("  ");
-        columns.row("HOST", "VOLUME", "CLAIM", "RECLAIM", "CAPACITY", "USED", "PATH");
-        for (LocalVolume volume : rows) {
-            columns.row(
-                    volume.getHost(),
-                    orDash(volume.getName()),
-                    orDash(volume.getClaim()),
-                    orDash(volume.getReclaimPolicy()),
-                    orDash(volume.getCapacity()),
-                    used(volume),
-                    volume.getPath());
-        }
-        return "\n" + heading + "\n" + columns;
-    }
-
-    private static String orDash(String text) {
-        return text.isEmpty() ? "-" : text;
+    static List<String> cells(LocalVolume volume) {
+        return List.of(
+                volume.getHost(),
+                orDash(volume.getName()),
+                orDash(volume.getClaim()),
+                orDash(volume.getReclaimPolicy()),
+                orDash(volume.getCapacity()),
+                used(volume),
+                volume.getPath());
     }
 
     private static String used(LocalVolume volume) {

@@ -175,14 +175,16 @@ final class Explanations {
         return WhyResponse.newBuilder()
                 .setSubject("host " + host.name())
                 .setSummary(
-                        "host %s of cluster %s is %s, its roles are %s"
+                        "host %s of cluster %s is %s; its roles are %s"
                                 .formatted(
                                         host.name(),
                                         cluster.spec().cluster().name(),
-                                        new HostMessages(readings).connection(host),
+                                        new HostMessages(readings)
+                                                .connection(host)
+                                                .replace("away", "offline"),
                                         readings.roles(host).stream().allMatch(RoleHealth::ok)
-                                                ? "ok"
-                                                : "not all ok"))
+                                                ? "healthy"
+                                                : "not all healthy"))
                 .addAllFindings(
                         findings(readings, ClusterCondition.of(readings)).stream()
                                 .filter(finding -> finding.getHost().equals(host.name()))
@@ -217,8 +219,8 @@ final class Explanations {
                                 Blocker.of(
                                                 PoolJoins.failure(join, operations),
                                                 join.attempts() < PoolJoins.MOST
-                                                        ? "it is tried again by itself"
-                                                        : "mend it, then davit apply")
+                                                        ? "Davit retries automatically"
+                                                        : "fix the cause, then run `davit apply`")
                                         .at(join.name(), Role.WORKER.text())));
     }
 

@@ -129,7 +129,9 @@ public final class PlanMessages {
                         .setReason(step.reason().toString())
                         .addAllDependsOn(step.dependsOn())
                         .setEffect(effect(step))
-                        .setDowntime(step.downtime())
+                        .setTitle(StepTitles.of(step))
+                        .setDowntime(StepImpact.downtime(step))
+                        .setDataLoss(StepImpact.dataLoss(step))
                         .addAllKnownAfter(step.knownAfter())
                         .setFaultTolerance(step.faultTolerance());
         var check = checks.get(step.id());
@@ -138,9 +140,9 @@ public final class PlanMessages {
                 case CheckResult.Unchanged unchanged ->
                         message.setCheck(
                                 step.work() instanceof AgentWork.AwaitHealthy
-                                        ? "holds now"
-                                        : "the host says that this is so already: stale, plan"
-                                                + " again");
+                                        ? "this check passes now"
+                                        : "the host reports that no change is needed, so this plan"
+                                                + " is out of date; run `davit plan` again");
                 case CheckResult.WouldChange change ->
                         message.setCheck(change.change())
                                 .setDiff(change.diff())
@@ -151,7 +153,7 @@ public final class PlanMessages {
                         when !step.knownAfter().isEmpty() -> {} // it says so itself
                 case CheckResult.CannotTell cannot ->
                         message.setCheck(
-                                "cannot tell: "
+                                "cannot check in advance: "
                                         + cannot.why()
                                         + (cannot.remedy().isEmpty()
                                                 ? ""

@@ -6,7 +6,6 @@ import io.davit.controller.plan.Blocker;
 import io.davit.controller.status.Finding.RoleNotOk;
 import io.davit.controller.status.KnownCauses;
 import io.davit.proto.operator.v1.Finding;
-import io.davit.proto.operator.v1.OperationStep;
 import java.util.List;
 import java.util.Locale;
 
@@ -21,17 +20,16 @@ public final class WhyMessages {
 
     /** A step that runs or ended badly; its own remedy goes before what the table has. */
     public Finding step(StepRecord record) {
-        OperationStep step = OperationMessages.step(record);
+
         var finding =
                 Finding.newBuilder()
                         .setHost(record.step().host())
                         .setRole(record.step().role())
                         .setStep(record.step().id())
                         .setWhat(
-                                "%s %s: %s"
+                                "%s (%s)"
                                         .formatted(
-                                                step.getStep().getKind(),
-                                                step.getStep().getWhat(),
+                                                StepTitles.of(record.step()),
                                                 record.state().name().toLowerCase(Locale.ROOT)))
                         .setError(record.detail())
                         .addAllLogLines(record.logLines());
@@ -72,7 +70,7 @@ public final class WhyMessages {
                 Finding.newBuilder()
                         .setHost(found.host())
                         .setRole(role.role().text())
-                        .setWhat(role.role() + " is " + role.state().text())
+                        .setWhat(role.serves() ? "waiting for a CNI" : "unhealthy")
                         .setProbe(role.probe())
                         .setError(role.text())
                         .setSeverity(found.severity().text())

@@ -71,10 +71,10 @@ class AgentsTextTest {
                         """
                         HOST      VERSION  BUILD         STATE
                         small/e1  0.1.0    0123456789ab  outdated  davit agents upgrade
-                        free      -        -             away
+                        free      -        -             offline
                         controller 0.2.0
-                        has agent 0.2.0-ba9876543210 for amd64
-                        1 agent is outdated: davit agents upgrade
+                        available agent build: 0.2.0-ba9876543210 for amd64
+                        1 agent is outdated; run `davit agents upgrade`
                         """);
     }
 

@@ -20,6 +20,10 @@ class LivePictureTest {
     private Optional<Screen.Size> size = Optional.of(new Screen.Size(60, 12));
 
     private LivePicture picture() {
+        return picture(false);
+    }
+
+    private LivePicture picture(boolean verbose) {
         var screen =
                 new Screen() {
                     @Override
@@ -33,7 +37,7 @@ class LivePictureTest {
                     }
                 };
         return new LivePicture(
-                new PrintStream(written, true, StandardCharsets.UTF_8), screen, () -> now);
+                new PrintStream(written, true, StandardCharsets.UTF_8), screen, () -> now, verbose);
     }
 
     private String taken() {
@@ -82,21 +86,43 @@ class LivePictureTest {
     @Test
     void whereOnlyLinesCanBeWrittenEachChangeIsOneAndSilenceIsExplained() {
         size = Optional.empty();
-        try (var live = picture()) {
+        try (var live = picture(true)) {
             live.take(snapshot(20));
             assertThat(taken())
                     .doesNotContain("\u001b")
-                    .contains("    9.3s  s1          ...        control-plane run k3s: starting");
+                    .contains("    9.3s  s1          running    start k3s: starting");
             live.take(snapshot(21));
             live.tick();
             assertThat(taken()).isEmpty();
             now = now.plus(Duration.ofSeconds(30));
             live.tick();
             assertThat(taken())
-                    .contains("   51.0s  s1          waits      control-plane run k3s")
-                    .contains("(for 41s; then 3 more steps)");
+                    .contains("   51.0s  still running after 41s: s1: start k3s: starting")
+                    .contains("(8 of 12 steps done)");
             live.tick();
             assertThat(taken()).isEmpty();
+        }
+    }
+
+    @Test
+    void withoutATerminalOnlyMilestonesArePrinted() {
+        size = Optional.empty();
+        try (var live = picture()) {
+            live.take(snapshot(20));
+
+            assertThat(taken())
+                    .contains("    9.3s  etcd is healthy on e1\n")
+                    .doesNotContain("write");
+        }
+    }
+
+    @Test
+    void verbosePrintsStepsOnATerminalToo() {
+        try (var live = picture(true)) {
+            live.take(snapshot(20));
+            live.tick();
+
+            assertThat(taken()).contains("write etcd.config").doesNotContain("\u001b");
         }
     }
 

@@ -130,8 +130,7 @@ class ProgressPictureTest {
     void theHostOnTheCriticalPathIsShownWhateverIsFolded() {
         var drawn = lines(threeHundred(), 20, 80, 10, false);
         assertThat(drawn).anyMatch(line -> line.startsWith("» s1"));
-        assertThat(String.join("\n", drawn))
-                .contains("hosts wait for s1: control-plane await ping");
+        assertThat(String.join("\n", drawn)).contains("hosts waiting on s1: wait for ping");
     }
 
     @Test
@@ -151,8 +150,7 @@ class ProgressPictureTest {
         for (var step : ten().steps(41)) {
             PlainLines.of(step, ScriptedOperation.START).ifPresent(lines::add);
         }
-        PlainLines.stillThere(ten().joinedAt(20), ScriptedOperation.after(20))
-                .ifPresent(lines::add);
+        lines.add(PlainLines.waiting(ten().joinedAt(20), ScriptedOperation.after(20)));
         compare("plain-lines", lines);
     }
 }

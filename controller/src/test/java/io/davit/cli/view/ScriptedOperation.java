@@ -56,10 +56,22 @@ final class ScriptedOperation {
                         .setRole(role)
                         .setKind(kind)
                         .setWhat(what)
+                        .setTitle(title(kind, what))
                         .addAllDependsOn(List.of(after))
                         .build();
         script.put(id, new Scripted(planned, seconds, failure));
         return this;
+    }
+
+    private static String title(String kind, String what) {
+        return switch (kind) {
+            case "EnsureArtifact" -> "install " + what;
+            case "WriteFile" -> "write " + what;
+            case "EnsureService" -> "start " + what;
+            case "AwaitHealthy" -> "wait for " + what;
+            case "PrepareRole" -> "prepare " + what;
+            default -> "record " + what;
+        };
     }
 
     /** What a step says while it is in hand. */

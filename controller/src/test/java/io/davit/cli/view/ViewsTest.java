@@ -26,6 +26,7 @@ class ViewsTest {
                 .setRole(role)
                 .setKind(kind)
                 .setWhat(what)
+                .setTitle(kind.equals("EnsureService") ? effect + " " + what : "write " + what)
                 .setReason("not there")
                 .setEffect(effect);
     }
@@ -35,7 +36,7 @@ class ViewsTest {
         assertThat(PlanText.of(Plan.newBuilder().setCluster("small").setGeneration(2).build()))
                 .isEqualTo(
                         "Cluster small, generation 2\n"
-                                + "Nothing to do: everything is as the spec wants it.\n");
+                                + "Nothing to do: the cluster matches the spec.\n");
     }
 
     @Test
@@ -48,7 +49,7 @@ class ViewsTest {
                         .setK3SVersionNote("newest stable on 2026-11-23")
                         .setEtcdVersion("3.5.16");
         assertThat(PlanText.of(plan.build()).lines().skip(1).findFirst())
-                .contains("k3s v1.34.1+k3s1 (newest stable on 2026-11-23), etcd 3.5.16");
+                .contains("K3s v1.34.1+k3s1 (newest stable on 2026-11-23), etcd 3.5.16");
     }
 
     @Test
@@ -79,12 +80,12 @@ class ViewsTest {
                         MINOR  NEWEST        ETCD  RELEASES
                         v1.34  v1.34.1+k3s1  -     2
 
-                        from the channel server https://c.example.test, asked 30m ago
-                        ! not from the list of releases https://r.example.test now: \
-                        https://r.example.test answered 503; last asked 2h ago
+                        from the channel server https://c.example.test, checked 30m ago
+                        ! cannot query the list of releases https://r.example.test: \
+                        https://r.example.test answered 503; last checked 2h ago
                         """);
         assertThat(VersionsText.of(VersionsResponse.getDefaultInstance()))
-                .startsWith("nobody tells versions");
+                .startsWith("no source of version information");
     }
 
     @Test
@@ -117,21 +118,28 @@ class ViewsTest {
                         """
                         Cluster small, generation 1
 
-                        New bindings (compare the words with `davit-agent fingerprint` on the host)
+                        Downtime:   etcd is away (e1)
+                        Data loss:  unknown until the blockers are fixed
+
+                        ! Restart  1 etcd member  e1
+
+                        New hosts (compare the words with `davit-agent fingerprint` on each host)
                           e1  198.18.0.11  ab  lusab babad
 
-                        e1
-                          ~ etcd: write etcd.config  (not there)
-                              | -a
-                              | +b
-                          ! etcd: restart etcd  (not there)
-                              downtime: etcd is away
-
-                        Apply would refuse:
+                        Apply is blocked:
                           e2 etcd: port 2379 is taken
                             → free it
 
-                        2 steps on 1 host: 0 starts, 1 restart.
+                        2 steps on 1 host:
+
+                        e1
+                          ~ write etcd.config  (not there)
+                              | -a
+                              | +b
+                          ! restart etcd  (not there)
+                              downtime: etcd is away
+
+                        Apply is blocked; the reasons are listed above the steps.
                         """);
     }
 
@@ -146,25 +154,29 @@ class ViewsTest {
                         .addOutline("  1. files to 1 host")
                         .addSteps(
                                 step(
-                                        "w1",
-                                        "worker",
-                                        "FetchArtifact",
-                                        "k3s v1.34.1+k3s1 (amd64)",
-                                        "none"))
+                                                "w1",
+                                                "worker",
+                                                "FetchArtifact",
+                                                "k3s v1.34.1+k3s1 (amd64)",
+                                                "none")
+                                        .setTitle("download K3s v1.34.1+k3s1"))
                         .build();
         assertThat(PlanText.of(plan))
                 .isEqualTo(
                         """
                         Cluster small, generation 2
 
+                        Downtime:   none
+                        Data loss:  none
+
                         Upgrade
                           k3s v1.33.2+k3s1 → v1.34.1+k3s1
                             1. files to 1 host
 
-                        w1
-                          + worker: fetch k3s v1.34.1+k3s1 (amd64)  (not there)
+                        1 step on 1 host:
 
-                        1 step on 1 host: 0 starts, 0 restarts.
+                        w1
+                          + download K3s v1.34.1+k3s1  (not there)
                         """);
     }
 
@@ -184,11 +196,11 @@ class ViewsTest {
                 .endsWith(
                         """
 
-                        This may break what works now:
+                        This change may break workloads or clients:
                           s1, s2 control-plane: clients asked for cronjobs of batch/v1beta1
                             → bring them to batch/v1
                         """);
-        assertThat(PlanText.concerns(Plan.getDefaultInstance())).isEmpty();
+        assertThat(PlanText.of(Plan.getDefaultInstance())).doesNotContain("may break");
     }
 
     private static Blocker missing(String host, String role) {
