@@ -3,6 +3,9 @@ package io.davit.cli;
 import io.davit.cli.manual.CommandText;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
+import picocli.CommandLine.Help.Column;
+import picocli.CommandLine.Help.Column.Overflow;
+import picocli.CommandLine.Help.TextTable;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** Lists the commands in {@code davit --help} by task, one line each. */
@@ -22,16 +25,23 @@ final class RootHelp {
         var text = new StringBuilder();
         for (Commands.Group group : Commands.GROUPS) {
             text.append('\n').append(group.heading()).append(":\n");
+            var table =
+                    TextTable.forColumns(
+                            help.colorScheme(),
+                            new Column(width + 2, 2, Overflow.SPAN),
+                            new Column(
+                                    help.commandSpec().usageMessage().width() - width - 2,
+                                    2,
+                                    Overflow.WRAP));
             for (var entry : group.commands()) {
                 CommandLine command = loaded.get(entry.getKey());
                 if (command != null) {
-                    text.append("  ")
-                            .append(help.colorScheme().commandText(entry.getKey()))
-                            .append(" ".repeat(width + 2 - entry.getKey().length()))
-                            .append(summary(command))
-                            .append('\n');
+                    table.addRowValues(
+                            help.colorScheme().commandText(entry.getKey()),
+                            help.ansi().text(summary(command)));
                 }
             }
+            text.append(table);
         }
         return text.toString();
     }

@@ -78,17 +78,17 @@ class MannersTest {
         String file = Files.writeString(folder.resolve("c.yaml"), Specs.HA).toString();
         assertThat(run("simulate", "-f", file)).isZero();
         assertThat(out.toString())
-                .contains("HOST  ROLES                WITHOUT IT")
-                .contains("s1    control-plane        everything serves");
+                .contains("HOST  ROLES                IF IT FAILS")
+                .contains("s1    control-plane        everything keeps working");
         assertThat(run("simulate", "-f", file, "--lose", "e1,e2")).isEqualTo(ExitCode.FAILED);
         assertThat(out.toString())
                 .contains("PART      WITHOUT e1,e2")
                 .contains("etcd      stops          1 of 3 members, 2 are needed")
-                .contains("workers   serves         2 of 2");
+                .contains("workers   works          2 of 2");
         assertThat(run("simulate", "-f", file, "--lose", "e1", "-o", "json")).isZero();
         assertThat(out.toString()).contains("\"serves\": true");
         assertThat(wrong("simulate", "-f", file, "--lose", "e9"))
-                .contains("cannot lose e9", "one of e1, e2");
+                .contains("cannot simulate the loss of e9", "one of e1, e2");
     }
 
     @Test
