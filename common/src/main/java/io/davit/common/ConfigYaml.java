@@ -141,11 +141,11 @@ public final class ConfigYaml {
             }
             int colon = line.indexOf(':');
             if (colon < 0 || !KEY.matcher(line.substring(0, colon)).matches()) {
-                throw wrong(number, "no key");
+                throw wrong(number, "expected a key");
             }
             String key = line.substring(0, colon);
             if (document.containsKey(key)) {
-                throw wrong(number, "key " + key + " is there twice");
+                throw wrong(number, "key " + key + " appears twice");
             }
             String rest = line.substring(colon + 1);
             if (rest.isEmpty()) {
@@ -174,25 +174,25 @@ public final class ConfigYaml {
                 list.add(item);
                 return;
             }
-            throw wrong(number, "not a list of strings");
+            throw wrong(number, "expected a list of strings");
         }
         int colon = line.indexOf(':');
         if (!(held instanceof Map<?, ?>)
                 || colon < 0
                 || !KEY.matcher(line.substring(0, colon)).matches()) {
-            throw wrong(number, "no key");
+            throw wrong(number, "expected a key");
         }
         @SuppressWarnings("unchecked") // made as such a map by parse
         var section = (Map<String, Object>) held;
         if (section.put(line.substring(0, colon), value(line.substring(colon + 1), number))
                 != null) {
-            throw wrong(number, "key " + line.substring(0, colon) + " is there twice");
+            throw wrong(number, "key " + line.substring(0, colon) + " appears twice");
         }
     }
 
     private static Object value(String afterColon, int line) {
         if (!afterColon.startsWith(" ")) {
-            throw wrong(line, "a space belongs before the value");
+            throw wrong(line, "expected a space before the value");
         }
         String text = afterColon.substring(1);
         if (text.equals("true") || text.equals("false")) {
@@ -213,10 +213,10 @@ public final class ConfigYaml {
                 i++;
                 c = i < text.length() - 1 ? text.charAt(i) : 0;
                 if (c != '"' && c != '\\') {
-                    throw wrong(line, "only \\\" and \\\\ are escapes here");
+                    throw wrong(line, "only the escapes \\\" and \\\\ are allowed");
                 }
             } else if (c == '"' || c < 0x20) {
-                throw wrong(line, "a quote or control character stands inside the string");
+                throw wrong(line, "the string contains a quote or a control character");
             }
             out.append(c);
         }

@@ -30,7 +30,7 @@ public final class Csr {
                     .build(signer)
                     .getEncoded();
         } catch (OperatorCreationException | IOException e) {
-            throw new IllegalStateException("cannot make a certificate request", e);
+            throw new IllegalStateException("cannot create a certificate request", e);
         }
     }
 
@@ -59,11 +59,11 @@ public final class Csr {
         }
         if (!Keys.isP256(key)) {
             throw new IllegalArgumentException(
-                    "cannot accept certificate request: its key is not on P-256");
+                    "cannot accept certificate request: its key is not an ECDSA P-256 key");
         }
         if (!signed) {
             throw new IllegalArgumentException(
-                    "cannot accept certificate request: its signature is wrong");
+                    "cannot accept certificate request: its signature is invalid");
         }
         return key;
     }

@@ -59,7 +59,7 @@ public record Diagnosis(List<DoctorFinding> findings) {
         if (failed > 0) {
             return failed + " of " + findings.size() + " failed, " + warnings;
         }
-        return warned > 0 ? "nothing failed, " + warnings : "all is well";
+        return warned > 0 ? "nothing failed, " + warnings : "all checks passed";
     }
 
     /** The same for programs. */

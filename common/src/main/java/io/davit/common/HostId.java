@@ -17,7 +17,7 @@ public record HostId(String value) implements Comparable<HostId> {
     public HostId {
         if (!GRAMMAR.matcher(value).matches()) {
             throw new IllegalArgumentException(
-                    "cannot read HostId \"%s\": 32 lower-case hex digits are needed"
+                    "invalid host ID \"%s\"; expected 32 lower-case hex digits"
                             .formatted(Names.printable(value)));
         }
     }

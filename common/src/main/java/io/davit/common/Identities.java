@@ -25,7 +25,7 @@ public final class Identities {
     public static String ofOperator(String name) {
         if (!Names.isOperatorName(name)) {
             throw new IllegalArgumentException(
-                    "cannot name operator \"%s\": a-z, 0-9, '.', '_', '-' are allowed, at most 63"
+                    "invalid operator name \"%s\"; expected at most 63 of the characters a-z, 0-9, '.', '_' and '-'"
                             .formatted(Names.printable(name)));
         }
         return OPERATOR + name;

@@ -34,12 +34,14 @@ public record JoinToken(String id, Secret secret, List<String> pins) {
         }
         if (pins.isEmpty() || pins.size() > 2) {
             throw new IllegalArgumentException(
-                    "cannot read token " + id + ": one or two pins are needed");
+                    "cannot read token " + id + ": expected one or two CA fingerprints at its end");
         }
         for (String pin : pins) {
             if (!BASE64URL_32.matcher(pin).matches()) {
                 throw new IllegalArgumentException(
-                        "cannot read token " + id + ": its pin is not a SHA-256 in base64url");
+                        "cannot read token "
+                                + id
+                                + ": its CA fingerprint is not a SHA-256 in base64url");
             }
         }
     }

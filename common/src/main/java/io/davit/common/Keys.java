@@ -40,7 +40,7 @@ public final class Keys {
             generator.initialize(new ECGenParameterSpec(curve), random);
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot make an EC key on " + curve, e);
+            throw new IllegalStateException("cannot generate an EC key on " + curve, e);
         }
     }
 

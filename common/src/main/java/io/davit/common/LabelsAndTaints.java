@@ -56,7 +56,7 @@ public record LabelsAndTaints(SortedMap<String, String> labels, List<String> tai
             var match = TAINT.matcher(taint);
             if (!match.matches()) {
                 throw new IllegalArgumentException(
-                        "\"" + Names.printable(taint) + "\" is not a taint");
+                        "\"" + Names.printable(taint) + "\" is not a valid taint");
             }
             String value = match.group(2) == null ? "" : match.group(2);
             parts.add(new Taint(match.group(1), value, match.group(3)));
@@ -79,21 +79,22 @@ public record LabelsAndTaints(SortedMap<String, String> labels, List<String> tai
     public static LabelsAndTaints parse(String text) {
         String[] halves = text.split(";", -1);
         if (halves.length != 2) {
-            throw new IllegalArgumentException("want LABELS;TAINTS");
+            throw new IllegalArgumentException("expected LABELS;TAINTS");
         }
         var labels = new TreeMap<String, String>();
         for (String pair : words(halves[0])) {
             var match = LABEL.matcher(pair);
             if (!match.matches() || isKubernetesOwn(match.group(1))) {
                 throw new IllegalArgumentException(
-                        "\"" + Names.printable(pair) + "\" is not a label");
+                        "\"" + Names.printable(pair) + "\" is not a valid label");
             }
             labels.put(match.group(1), match.group(2));
         }
         var read = new LabelsAndTaints(labels, words(halves[1]));
         for (Taint taint : read.parts()) {
             if (taint.key().startsWith("node.kubernetes.io/")) {
-                throw new IllegalArgumentException("taint " + taint.key() + " is Kubernetes' own");
+                throw new IllegalArgumentException(
+                        "taint " + taint.key() + " is reserved for Kubernetes");
             }
         }
         return read;

@@ -87,7 +87,7 @@ public final class Pem {
         var blocks = blocks(REQUEST, pem);
         if (blocks.size() != 1) {
             throw new IllegalArgumentException(
-                    "cannot read certificate request: one CERTIFICATE REQUEST block is needed");
+                    "cannot read certificate request: expected one CERTIFICATE REQUEST block");
         }
         return blocks.getFirst();
     }
@@ -101,7 +101,7 @@ public final class Pem {
         var blocks = blocks("PRIVATE KEY", pem.revealText());
         if (blocks.size() != 1) {
             throw new IllegalArgumentException(
-                    "cannot read private key: one PRIVATE KEY block is needed");
+                    "cannot read private key: expected one PRIVATE KEY block");
         }
         try {
             return KeyFactory.getInstance("EC")
@@ -121,7 +121,7 @@ public final class Pem {
             int stop = pem.indexOf(end, at);
             if (stop < 0 || blocks.size() == MAX_CERTIFICATES) {
                 throw new IllegalArgumentException(
-                        "cannot read PEM: a %s block does not end, or there are too many"
+                        "cannot read PEM: a %s block has no END line, or there are too many blocks"
                                 .formatted(type));
             }
             byte[] body =

@@ -75,13 +75,13 @@ public final class QuorumGuard {
         var touched = byId.get(id);
         if (touched == null) {
             return action == Action.REMOVE
-                    ? new Refused("member " + id + " is not in the membership that was read")
+                    ? new Refused("member " + id + " is not in the etcd member list")
                     : new Allowed("member " + id + " belongs to no cluster");
         }
         Set<String> serving = serving(members);
         boolean serves = touched.servedRead();
         if (!serves && action != Action.REMOVE) {
-            return new Allowed("it serves nothing now");
+            return new Allowed("the member is already down");
         }
         if (bootstrapping) {
             return new AllowedWithDowntime("the cluster is being started for the first time");
@@ -96,13 +96,18 @@ public final class QuorumGuard {
         int needed = votersAfter / 2 + 1;
         int left = serving.size() - (serving.contains(id) ? 1 : 0);
         String count =
-                left + " of " + votersAfter + " voters would serve, " + needed + " are needed";
+                left
+                        + " of "
+                        + votersAfter
+                        + " voting members would be available, but quorum needs "
+                        + needed;
         if (left >= needed) {
             return new Allowed(count);
         }
         boolean oneOfTwo = touched.voter() && voters == 2 && left == 1;
         return action == Action.RESTART && oneOfTwo
-                ? new AllowedWithDowntime("neither of two voting members serves without the other")
+                ? new AllowedWithDowntime(
+                        "with two voting members, etcd loses quorum when either one stops")
                 : new Refused(count);
     }
 
@@ -110,7 +115,7 @@ public final class QuorumGuard {
         var byId = new TreeMap<String, Member>();
         for (Member member : members) {
             if (byId.put(member.id(), member) != null) {
-                throw new IllegalArgumentException("member " + member.id() + " is there twice");
+                throw new IllegalArgumentException("member " + member.id() + " appears twice");
             }
         }
         return byId;

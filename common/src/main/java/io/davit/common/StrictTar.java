@@ -60,14 +60,17 @@ public final class StrictTar {
         public void add(String name, long sizeBytes, InputStream content) throws IOException {
             if (!isName(name) || !names.add(name)) {
                 throw new IOException(
-                        "cannot write %s into a tar: %s"
+                        "cannot write %s into the archive: %s"
                                 .formatted(
                                         Names.printable(name),
-                                        isName(name) ? "it is there already" : "no such name"));
+                                        isName(name)
+                                                ? "the archive already contains it"
+                                                : "the name is not allowed"));
             }
             if (sizeBytes < 0 || sizeBytes > LONGEST_FILE) {
                 throw new IOException(
-                        "cannot write %s into a tar: it has %d bytes".formatted(name, sizeBytes));
+                        "cannot write %s into the archive: its size of %d bytes is not supported"
+                                .formatted(name, sizeBytes));
             }
             out.write(header(name, sizeBytes));
             byte[] buffer = new byte[128 * 1024];
@@ -81,7 +84,7 @@ public final class StrictTar {
             }
             if (left != 0) {
                 throw new IOException(
-                        "cannot write %s into a tar: it has not %d bytes any more"
+                        "cannot write %s into the archive: its size changed and is no longer %d bytes"
                                 .formatted(name, sizeBytes));
             }
             out.write(new byte[padding(sizeBytes)]);
@@ -139,15 +142,15 @@ public final class StrictTar {
             pass(left);
             byte[] between = in.readNBytes(padding);
             if (between.length < padding) {
-                throw new IOException("the tar ends in the middle: it is cut");
+                throw new IOException("the archive is truncated");
             }
             if (!isZero(between)) {
-                throw new IOException("in the tar something stands between two files");
+                throw new IOException("the archive has unexpected data between two files");
             }
             byte[] header = block();
             if (isZero(header)) {
                 if (!isZero(block()) || in.read() >= 0) {
-                    throw new IOException("something stands behind the end of the tar");
+                    throw new IOException("the archive has unexpected data after its end");
                 }
                 ended = true;
                 left = 0;
@@ -156,10 +159,10 @@ public final class StrictTar {
             }
             Entry entry = entry(header);
             if (!names.add(entry.name())) {
-                throw new IOException("the tar has " + entry.name() + " twice");
+                throw new IOException("the archive contains " + entry.name() + " twice");
             }
             if (names.size() > MOST_ENTRIES) {
-                throw new IOException("the tar has more than " + MOST_ENTRIES + " files");
+                throw new IOException("the archive has more than " + MOST_ENTRIES + " files");
             }
             left = entry.sizeBytes();
             padding = padding(left);
@@ -177,7 +180,7 @@ public final class StrictTar {
             for (long open = bytes; open > 0; ) {
                 int n = in.read(buffer, 0, (int) Math.min(buffer.length, open));
                 if (n < 0) {
-                    throw new IOException("the tar ends in the middle: it is cut");
+                    throw new IOException("the archive is truncated");
                 }
                 open -= n;
             }
@@ -186,7 +189,7 @@ public final class StrictTar {
         private byte[] block() throws IOException {
             byte[] block = in.readNBytes(BLOCK);
             if (block.length < BLOCK) {
-                throw new IOException("the tar ends in the middle: it is cut");
+                throw new IOException("the archive is truncated");
             }
             return block;
         }
@@ -194,23 +197,24 @@ public final class StrictTar {
         private static Entry entry(byte[] header) throws IOException {
             if (!Arrays.equals(header, 257, 257 + MAGIC.length, MAGIC, 0, MAGIC.length)
                     || number(header, 148, 8) != checksum(header)) {
-                throw new IOException("it is not a tar of plain files (ustar), or it is damaged");
+                throw new IOException(
+                        "the file is not a tar archive of regular files (ustar), or it is damaged");
             }
             String name = text(header, 0, 100);
             if (!isName(name) || header[345] != 0) {
                 throw new IOException(
-                        "the tar has an entry with the name " + Names.printable(name));
+                        "the archive has an entry with the invalid name " + Names.printable(name));
             }
             if (header[156] != '0' || header[157] != 0) {
-                throw new IOException("in the tar " + name + " is not a plain file");
+                throw new IOException("the archive entry " + name + " is not a regular file");
             }
             if ((number(header, 100, 8) & 07000) != 0) {
-                throw new IOException("in the tar " + name + " is setuid, setgid or sticky");
+                throw new IOException("the archive entry " + name + " is setuid, setgid or sticky");
             }
             long sizeBytes = number(header, 124, 12);
             if (!Arrays.equals(header, Writer.header(name, sizeBytes))) {
                 throw new IOException(
-                        "in the tar the header of " + name + " has more than it needs");
+                        "the header of the archive entry " + name + " has unexpected fields");
             }
             return new Entry(name, sizeBytes);
         }
@@ -227,7 +231,8 @@ public final class StrictTar {
             var octal =
                     OCTAL.matcher(new String(header, offset, length, StandardCharsets.ISO_8859_1));
             if (!octal.lookingAt()) {
-                throw new IOException("it is not a tar of plain files (ustar), or it is damaged");
+                throw new IOException(
+                        "the file is not a tar archive of regular files (ustar), or it is damaged");
             }
             return Long.parseLong(octal.group(1), 8);
         }
@@ -256,7 +261,7 @@ public final class StrictTar {
                 }
                 int n = in.read(buffer, offset, (int) Math.min(length, left));
                 if (n < 0) {
-                    throw new IOException("the tar ends in the middle: it is cut");
+                    throw new IOException("the archive is truncated");
                 }
                 left -= n;
                 return n;

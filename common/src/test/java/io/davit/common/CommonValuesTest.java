@@ -25,7 +25,7 @@ class CommonValuesTest {
         String broken = token.reveal().replace("dvt1.", "dvt2.");
         assertThatThrownBy(() -> JoinToken.parse(broken)).hasMessageContaining("dvt1.<id>");
         assertThatThrownBy(() -> JoinToken.parse(token.reveal() + ",x"))
-                .hasMessageContaining("pin");
+                .hasMessageContaining("CA fingerprint");
     }
 
     @Test

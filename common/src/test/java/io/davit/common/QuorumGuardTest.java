@@ -139,7 +139,10 @@ class QuorumGuardTest {
                         new Member("b", true, true, 100),
                         new Member("c", true, false, 0));
         var verdict = QuorumGuard.mayTouch(Action.STOP, "a", members, false);
-        assertThat(verdict).isEqualTo(new Refused("1 of 3 voters would serve, 2 are needed"));
+        assertThat(verdict)
+                .isEqualTo(
+                        new Refused(
+                                "1 of 3 voting members would be available, but quorum needs 2"));
     }
 
     @Test
@@ -152,7 +155,9 @@ class QuorumGuardTest {
                         new Member("d", true, true, 100),
                         new Member("e", true, false, 0));
         assertThat(QuorumGuard.mayTouch(Action.RESTART, "b", members, false))
-                .isEqualTo(new Allowed("3 of 5 voters would serve, 3 are needed"));
+                .isEqualTo(
+                        new Allowed(
+                                "3 of 5 voting members would be available, but quorum needs 3"));
     }
 
     @Test

@@ -120,16 +120,16 @@ class StrictTarTest {
                         Arrays.fill(header, 0, 100, (byte) 0);
                         System.arraycopy(bytes, 0, header, 0, bytes.length);
                     }),
-                    "an entry with the name");
+                    "an entry with the invalid name");
             assertThat(StrictTar.isName(name)).as(name).isFalse();
         }
-        isRefused(changed(header -> header[345] = 'x'), "an entry with the name");
+        isRefused(changed(header -> header[345] = 'x'), "an entry with the invalid name");
     }
 
     @Test
     void whatIsNotAPlainFileIsRefused() throws Exception {
         for (char type : "1234567gxLK\0".toCharArray()) {
-            isRefused(changed(header -> header[156] = (byte) type), "not a plain file");
+            isRefused(changed(header -> header[156] = (byte) type), "not a regular file");
         }
         isRefused(
                 changed(header -> System.arraycopy(bytes("0004755\0"), 0, header, 100, 8)),
@@ -138,10 +138,11 @@ class StrictTarTest {
 
     @Test
     void aSizeThatIsNoOctalNumberOrLongerThanTheArchiveIsRefused() throws Exception {
-        isRefused(changed(header -> header[124] = (byte) 0x80), "not a tar of plain files");
+        isRefused(
+                changed(header -> header[124] = (byte) 0x80), "not a tar archive of regular files");
         isRefused(
                 changed(header -> System.arraycopy(bytes("77777777777\0"), 0, header, 124, 12)),
-                "cut");
+                "truncated");
     }
 
     @Test
@@ -151,11 +152,11 @@ class StrictTarTest {
         twice.write(one, 0, 1024);
         twice.write(one);
         isRefused(twice.toByteArray(), "twice");
-        isRefused(Arrays.copyOf(one, one.length + 1), "behind the end");
+        isRefused(Arrays.copyOf(one, one.length + 1), "unexpected data after its end");
         byte[] between = one.clone();
         between[700] = 1;
         isRefused(between, "between two files");
-        isRefused(changed(header -> header[265] = 'r'), "more than it needs");
+        isRefused(changed(header -> header[265] = 'r'), "has unexpected fields");
         byte[] damaged = one.clone();
         damaged[0] ^= 1;
         isRefused(damaged, "damaged");
@@ -167,7 +168,7 @@ class StrictTarTest {
             assertThatThrownBy(() ->
                             new StrictTar.Writer(new ByteArrayOutputStream())
                                     .add("a", size, new ByteArrayInputStream(bytes("xx"))))
-                    .hasMessageContaining("not %d bytes any more".formatted(size));
+                    .hasMessageContaining("is no longer %d bytes".formatted(size));
         }
     }
 }

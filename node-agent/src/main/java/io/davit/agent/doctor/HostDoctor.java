@@ -111,7 +111,7 @@ public final class HostDoctor {
                 found.add(
                         DoctorFinding.fail(
                                 what,
-                                "answers, but its certificate is for %s to %s, and here it is %s"
+                                "responds, but its certificate is valid from %s to %s, and this machine's clock says %s"
                                         .formatted(seen.notBefore(), seen.notAfter(), now),
                                 "set the clock; " + MachineChecks.TIME_SERVICE));
             } else {
@@ -124,11 +124,11 @@ public final class HostDoctor {
                             "cannot be reached: %s"
                                     .formatted(Printable.line(String.valueOf(e.getMessage()), 200)),
                             e.getCause() instanceof UnknownHostException
-                                    ? "mend this machine's DNS, write the name into its /etc/hosts,"
-                                            + " or give another name or the address"
-                                    : "see whether davit serve runs there (systemctl status davit),"
-                                            + " and open the port for this machine (davit doctor"
-                                            + " controller, there)"));
+                                    ? "fix this machine's DNS, add the name to /etc/hosts, or use"
+                                            + " another name or the IP address"
+                                    : "on the controller host, run `systemctl status davit` and"
+                                          + " `davit doctor controller`, and open the port for this"
+                                          + " machine"));
         }
     }
 }

@@ -29,7 +29,7 @@ final class MachineChecks {
 
     /** What a machine with a wrong clock needs. */
     static final String TIME_SERVICE =
-            "run a time service: apt-get install systemd-timesyncd, or chrony";
+            "install a time service, such as systemd-timesyncd or chrony";
 
     /** Places of other installers, and whose they are. What our own roles want is told by them. */
     private static final Map<String, String> LEFTOVERS =
@@ -60,20 +60,21 @@ final class MachineChecks {
                 Set.of("amd64", "arm64").contains(seen.getArch()),
                 "architecture",
                 seen.getArch(),
-                "k3s and etcd are fetched for amd64 and arm64");
+                "Davit supports only amd64 and arm64");
         found.check(
                 reader.systemdRuns() && seen.getSystemdVersion() >= HostNeeds.SYSTEMD,
                 "systemd",
                 reader.systemdRuns()
                         ? String.valueOf(seen.getSystemdVersion())
-                        : "it does not run this machine",
-                "a machine that systemd %d or newer runs is needed".formatted(HostNeeds.SYSTEMD));
+                        : "is not the init system",
+                "use a machine with systemd %d or newer as its init system"
+                        .formatted(HostNeeds.SYSTEMD));
         if (wanted.stream().anyMatch(RoleChecks::runsK3s)) {
             found.prefer(
                     seen.getCgroupVersion() == 2,
                     "cgroups",
                     "version " + seen.getCgroupVersion(),
-                    "the kubelet of K3s 1.35 and newer refuses version 1: boot with"
+                    "K3s 1.35 and newer does not start on cgroup v1; boot with"
                             + " systemd.unified_cgroup_hierarchy=1");
         }
         boolean server = wanted.stream().anyMatch(it -> it.role().equals("control-plane"));
@@ -81,39 +82,39 @@ final class MachineChecks {
                 !server || seen.getCpus() >= HostNeeds.SERVER_CPUS,
                 "CPUs",
                 String.valueOf(seen.getCpus()),
-                "K3s wants 2 for a server");
+                "a K3s server needs 2 CPUs");
         found.prefer(
                 !server || seen.getMemoryBytes() >= HostNeeds.SERVER_MEMORY_BYTES,
                 "memory",
                 seen.getMemoryBytes() / MEBI + " MiB",
-                "K3s wants 2 GiB for a server");
+                "a K3s server needs 2 GiB of memory");
         clock();
         identity(seen);
         found.prefer(
                 seen.getHasDefaultRoute(),
                 "default route",
-                seen.getHasDefaultRoute() ? "there is one" : "there is none",
-                "K3s may need one, if only a dummy");
+                seen.getHasDefaultRoute() ? "present" : "missing",
+                "K3s may need a default route; a dummy route is enough");
         firewall();
         boolean swap = reader.text("/proc/swaps").lines().count() > 1;
         found.prefer(
                 !swap,
                 "swap",
                 swap ? "is in use" : "none",
-                "k3s starts with it, but limits of pods do not count it: swapoff -a, and out of"
-                        + " /etc/fstab");
+                "K3s starts with swap, but Pod memory limits do not count it; run `swapoff -a` and"
+                        + " remove swap from /etc/fstab");
         boolean enforcing = reader.text("/sys/fs/selinux/enforce").strip().equals("1");
         found.prefer(
                 !enforcing,
                 "SELinux",
-                enforcing ? "enforces" : "does not enforce",
-                "k3s needs its own policy then (k3s-selinux), which Davit does not install");
+                enforcing ? "enforcing" : "not enforcing",
+                "K3s then needs the policy k3s-selinux, which Davit does not install");
         found.add(
                 DoctorFinding.ok(
                         "AppArmor",
                         reader.text("/sys/module/apparmor/parameters/enabled").startsWith("Y")
-                                ? "is on; k3s uses it"
-                                : "is off"));
+                                ? "enabled; K3s uses it"
+                                : "disabled"));
     }
 
     /** Ports that are let in are not enough: nodes are Ready then, and Pods reach nothing. */
@@ -124,10 +125,9 @@ final class MachineChecks {
                     DoctorFinding.warn(
                             "firewall",
                             said,
-                            "let in the ports of the roles and, on nodes, everything from the"
-                                    + " ranges of Pods and Services (10.42.0.0/16 and 10.43.0.0/16,"
-                                    + " unless the spec has others):"
-                                    + " docs/reference/ports-and-paths.md"));
+                            "allow the ports of this host's roles; on nodes, also allow all traffic"
+                                + " from the Pod and Service ranges (by default 10.42.0.0/16 and"
+                                + " 10.43.0.0/16); see docs/reference/ports-and-paths.md"));
         }
     }
 
@@ -140,7 +140,7 @@ final class MachineChecks {
             return "ufw is active";
         }
         String rules = reader.run("nft", "list", "chains") + reader.run("iptables-save");
-        return CLOSED.matcher(rules).find() ? "what no rule lets in is dropped" : "";
+        return CLOSED.matcher(rules).find() ? "incoming traffic is dropped by default" : "";
     }
 
     private void clock() throws InterruptedException {
@@ -151,10 +151,10 @@ final class MachineChecks {
                 "clock",
                 switch (said) {
                     case "yes" -> "synchronised";
-                    case "no" -> "nothing keeps it right";
-                    default -> "timedatectl does not say whether it is kept right";
+                    case "no" -> "not synchronized";
+                    default -> "timedatectl does not report whether the clock is synchronized";
                 },
-                "off by more than 30 s it is refused; " + TIME_SERVICE);
+                "Davit refuses a host whose clock is off by more than 30 s; " + TIME_SERVICE);
     }
 
     private void identity(HostFacts seen) {
@@ -164,21 +164,21 @@ final class MachineChecks {
                 good,
                 "machine-id",
                 id.isEmpty()
-                        ? "there is none"
+                        ? "missing"
                         : good
                                 ? id
                                 : "\"%s\" is not 32 random hex digits"
                                         .formatted(Names.printable(id)),
-                "rm -f /etc/machine-id && systemd-machine-id-setup; an image for clones has it"
-                        + " empty");
+                "run `rm -f /etc/machine-id && systemd-machine-id-setup`; in a machine image, leave"
+                        + " the file empty");
         String name = seen.getHostname();
         String first = name.replaceFirst("[.].*", "").toLowerCase(Locale.ROOT);
         found.prefer(
                 Names.isLabel(first) && !first.equals("localhost"),
                 "host name",
-                name.isEmpty() ? "there is none" : Names.printable(name),
-                "hostnamectl set-hostname NAME; davit hosts shows it, and workers of a pool are"
-                        + " told apart by it");
+                name.isEmpty() ? "missing" : Names.printable(name),
+                "run `hostnamectl set-hostname NAME`; Davit shows this name in `davit hosts` and"
+                        + " uses it to name pool workers");
     }
 
     /**
@@ -189,7 +189,7 @@ final class MachineChecks {
     void leftovers(Ledger ledger) {
         boolean k3s = ledger.holds("control-plane") || ledger.holds("worker");
         var left = new TreeMap<>(LEFTOVERS);
-        reader.podNetworks().forEach(path -> left.put(path, "the network of a cluster"));
+        reader.podNetworks().forEach(path -> left.put(path, "a cluster network"));
         if (k3s) { // they are its own
             left.remove("/var/lib/kubelet");
             left.keySet().removeIf(path -> path.startsWith(PodNetworks.DIRECTORY));
@@ -199,11 +199,10 @@ final class MachineChecks {
                 found.add(
                         DoctorFinding.warn(
                                 "leftovers",
-                                "%s is there: %s".formatted(path, whose),
-                                "a host should run nothing else of the kind: remove it, or take"
-                                        + " another machine")));
+                                "%s exists and belongs to %s".formatted(path, whose),
+                                "remove the earlier installation, or use another machine")));
         if (left.isEmpty()) {
-            found.add(DoctorFinding.ok("leftovers", "of no other installer"));
+            found.add(DoctorFinding.ok("leftovers", "no files of other installers found"));
         }
     }
 }

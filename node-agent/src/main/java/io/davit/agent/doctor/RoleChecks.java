@@ -50,8 +50,8 @@ final class RoleChecks {
             found.add(
                     DoctorFinding.warn(
                             what,
-                            "not looked at: nobody tells which units there are",
-                            "first mend systemd"));
+                            "not checked, because systemd does not list its units",
+                            "fix systemd first"));
             return;
         }
         try {
@@ -69,16 +69,15 @@ final class RoleChecks {
                         DoctorFinding.warn(
                                 what,
                                 "port %d is taken by %s".formatted(BALANCER, host.holder(BALANCER)),
-                                "stop that program, or give the load balancers another port"
-                                        + " (loadBalancer.port)"));
+                                "stop that program, or set another port in loadBalancer.port"));
             } else if (obstacles.isEmpty()) {
-                found.add(DoctorFinding.ok(what, "nothing is in its way"));
+                found.add(DoctorFinding.ok(what, "no conflicts found"));
             }
         } catch (IOException e) {
             found.add(
                     DoctorFinding.warn(
                             what,
-                            "cannot look everywhere: %s"
+                            "cannot check everything: %s"
                                     .formatted(Printable.line(String.valueOf(e.getMessage()), 200)),
                             "run this as root"));
         }
@@ -107,7 +106,7 @@ final class RoleChecks {
                         fileSystem.getFreeBytes() >= needed,
                         "disk " + fileSystem.getDirectory(),
                         fileSystem.getFreeBytes() / MEBI + " MiB free",
-                        "%d MiB are needed to begin with: make room, or mount a larger disk there"
+                        "at least %d MiB are needed; free up space, or mount a larger disk there"
                                 .formatted(needed / MEBI));
             }
         }
@@ -133,8 +132,8 @@ final class RoleChecks {
             found.check(
                     !version.equals("(none)"),
                     "package " + name,
-                    version.equals("(none)") ? "no source of apt has it" : version,
-                    "apt-get update, and see /etc/apt/sources.list");
+                    version.equals("(none)") ? "no apt source offers it" : version,
+                    "run `apt-get update`, and check /etc/apt/sources.list");
         }
     }
 
@@ -144,9 +143,9 @@ final class RoleChecks {
         found.prefer(
                 there,
                 "nft",
-                there ? "is there" : "there is none",
-                "apt-get install nftables; else requests under way fail when a load balancer hands"
-                        + " a virtual IP over");
+                there ? "installed" : "not installed",
+                "run `apt-get install nftables`; without it, open requests fail when the virtual IP"
+                        + " moves to another load balancer");
     }
 
     /** The port of the pods' network. */
@@ -160,7 +159,8 @@ final class RoleChecks {
         found.prefer(
                 !taken,
                 "port 8472/udp",
-                taken ? "is taken" : "free, for flannel",
-                "ss -lunp sport = :8472 tells by whom; flannel's vxlan needs it between all nodes");
+                taken ? "in use" : "free, for flannel",
+                "run `ss -lunp sport = :8472` to find the program; Flannel's VXLAN needs this port"
+                        + " on all nodes");
     }
 }

@@ -40,12 +40,12 @@ public final class TlsProbe implements ControllerProbe {
             throw new IOException(String.valueOf(e.getMessage()), e);
         } catch (SSLException e) {
             if (shown.get() == null) {
-                throw new IOException("no TLS there: " + e.getMessage(), e);
+                throw new IOException("the TLS handshake failed: " + e.getMessage(), e);
             }
         }
         X509Certificate certificate = shown.get();
         if (certificate == null) {
-            throw new IOException("it showed no certificate");
+            throw new IOException("the server sent no certificate");
         }
         return new Seen(
                 certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
@@ -57,7 +57,7 @@ public final class TlsProbe implements ControllerProbe {
             context.init(null, new TrustManager[] {noting}, null);
             return (SSLSocket) context.getSocketFactory().createSocket();
         } catch (GeneralSecurityException e) {
-            throw new IOException("this Java has no TLS 1.3", e);
+            throw new IOException("this Java runtime does not support TLS 1.3", e);
         }
     }
 
@@ -68,13 +68,14 @@ public final class TlsProbe implements ControllerProbe {
         public void checkServerTrusted(X509Certificate[] chain, String authType)
                 throws java.security.cert.CertificateException {
             shown.set(chain[0]);
-            throw new java.security.cert.CertificateException("only looked at");
+            throw new java.security.cert.CertificateException(
+                    "the probe only reads the certificate");
         }
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType)
                 throws java.security.cert.CertificateException {
-            throw new java.security.cert.CertificateException("this is no server");
+            throw new java.security.cert.CertificateException("the probe accepts no connections");
         }
 
         @Override

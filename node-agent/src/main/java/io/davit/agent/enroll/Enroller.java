@@ -90,7 +90,7 @@ public final class Enroller {
         while (true) {
             switch (tokens.find()) {
                 case TokenSource.Found.Nothing(String why) -> {
-                    waiting.say("waiting to be enrolled: " + why);
+                    waiting.say("waiting to enroll: " + why);
                     clock.sleep(TOKEN_POLL);
                 }
                 case TokenSource.Found.Token(JoinToken token) -> {
@@ -132,7 +132,7 @@ public final class Enroller {
 
     private void awaitApproval(Pending pending, WaitingLog waiting) throws InterruptedException {
         waiting.say(
-                "waiting for approval: an operator compares the words \"%s\" and runs `davit hosts approve`"
+                "waiting for approval: check that `davit hosts` shows the fingerprint \"%s\", then run `davit hosts approve`"
                         .formatted(Names.printable(pending.getFingerprintWords())));
         var asked =
                 Duration.ofSeconds(
@@ -148,7 +148,7 @@ public final class Enroller {
             throws InterruptedException {
         Duration pause = backoff.next();
         LOG.warn(
-                "cannot enrol at {} with token {}: {}; attempt {}, the next in {} s",
+                "cannot enroll at {} with token {}: {}; attempt {}, retrying in {} s",
                 controller,
                 token.id(),
                 why,
@@ -173,12 +173,12 @@ public final class Enroller {
             keys.forget();
             if (tokens.destroy(identity.tokenId())) {
                 LOG.info(
-                        "token {} is used up: its file is overwritten and gone",
+                        "token {} was used; its file has been overwritten and deleted",
                         identity.tokenId());
             }
         } catch (IOException e) {
             LOG.warn(
-                    "cannot remove the used token {}: {}; remove its file",
+                    "cannot remove the used token {}: {}; delete its file yourself",
                     identity.tokenId(),
                     e.toString());
         }

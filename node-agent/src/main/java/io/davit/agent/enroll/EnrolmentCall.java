@@ -84,6 +84,7 @@ final class EnrolmentCall {
     /** The certificate that the controller showed, DER. */
     static byte[] shown(ControllerTrust trust) throws IOException {
         return Pem.der(
-                trust.accepted().orElseThrow(() -> new IOException("no certificate was seen")));
+                trust.accepted()
+                        .orElseThrow(() -> new IOException("the controller sent no certificate")));
     }
 }

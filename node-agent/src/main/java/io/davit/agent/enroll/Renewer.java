@@ -145,7 +145,8 @@ public final class Renewer {
             }
         } catch (StatusRuntimeException | IOException | IllegalArgumentException e) {
             LOG.warn(
-                    "the controller refuses the certificate of {}, and {} gives no other: {}",
+                    "the controller rejects the certificate of {}, and {} did not issue a new one:"
+                            + " {}",
                     identity,
                     enrolment,
                     why(e));
@@ -193,7 +194,7 @@ public final class Renewer {
 
     private HostIdentity saved(HostIdentity next) throws IOException {
         identities.save(next);
-        LOG.info("{} has another certificate, until {}", next, next.end());
+        LOG.info("{} has a new certificate, valid until {}", next, next.end());
         return next;
     }
 

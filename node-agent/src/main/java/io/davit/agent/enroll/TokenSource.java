@@ -60,7 +60,7 @@ public final class TokenSource {
             return new Found.Nothing("cannot read the token in " + tokenFile + ": " + e);
         }
         return new Found.Nothing(
-                "there is no join token: put one into %s (owner root, mode 0600); `davit token create` makes one"
+                "there is no join token: run `davit token create` and save the token as %s (owner root, mode 0600)"
                         .formatted(tokenFile));
     }
 
@@ -73,13 +73,13 @@ public final class TokenSource {
         String mode = PosixFilePermissions.toString(attributes.permissions());
         if (!mode.endsWith("------")) {
             return Optional.of(
-                    "cannot use the token in %s: its mode is %s, so others have seen it: revoke it, and put a new one there with mode 0600"
+                    "cannot use the token in %s: its mode is %s, so other users may have read it; revoke the token, and save a new one with mode 0600"
                             .formatted(file, mode));
         }
         String me = System.getProperty("user.name", "");
         if (!attributes.owner().getName().equals(me)) {
             return Optional.of(
-                    "cannot use the token in %s: its owner is %s and not %s"
+                    "cannot use the token in %s: the file's owner is %s; expected %s"
                             .formatted(file, attributes.owner().getName(), me));
         }
         return Optional.empty();
@@ -88,13 +88,17 @@ public final class TokenSource {
     private static Found read(Path file) throws IOException {
         if (Files.size(file) > LARGEST) {
             return new Found.Nothing(
-                    "cannot use the token in " + file + ": it has more than " + LARGEST + " bytes");
+                    "cannot use the token in "
+                            + file
+                            + ": the file is larger than "
+                            + LARGEST
+                            + " bytes");
         }
         try {
             return new Found.Token(JoinToken.parse(Files.readString(file)));
         } catch (IllegalArgumentException e) {
             return new Found.Nothing(
-                    "cannot use the token in %s: %s; put it there anew"
+                    "cannot use the token in %s: %s; save the token again"
                             .formatted(file, e.getMessage()));
         }
     }

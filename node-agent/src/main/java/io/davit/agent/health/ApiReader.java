@@ -140,7 +140,7 @@ final class ApiReader {
         var left = deadline.minusNanos(clock.nanoTime() - began);
         if (!left.isPositive()) {
             throw new IOException(
-                    "the API server needs longer than %d s for it".formatted(deadline.toSeconds()));
+                    "the API server did not respond within %d s".formatted(deadline.toSeconds()));
         }
         return left;
     }

@@ -156,7 +156,7 @@ public final class Etcd {
         String own = ownEndpoint();
         Status itself = status(own, deadline);
         if (itself.learner()) {
-            throw new IOException("it is a learner, which tells nothing of the others");
+            throw new IOException("this member is a learner and cannot list the other members");
         }
         List<Member> members = members(own, deadline);
         var asked = new ArrayList<Callable<QuorumGuard.Member>>();
@@ -245,7 +245,7 @@ public final class Etcd {
         try {
             status = Json.read(printed);
         } catch (JacksonException e) {
-            throw new IOException("the snapshot's status is no JSON", e);
+            throw new IOException("the status of the snapshot is not valid JSON", e);
         }
         long hash = number(status, "hash", 0xffff_ffffL);
         return new Snapshot(
@@ -261,7 +261,7 @@ public final class Etcd {
                 || !value.canConvertToLong()
                 || value.asLong() < 0
                 || value.asLong() > most) {
-            throw new IOException("the snapshot's status has no right " + name);
+            throw new IOException("the status of the snapshot has no valid " + name);
         }
         return value.asLong();
     }

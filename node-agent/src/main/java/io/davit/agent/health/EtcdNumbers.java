@@ -39,7 +39,8 @@ final class EtcdNumbers {
     static ProbeDetails judge(String text) throws ProbeFailedException {
         Map<String, Long> numbers = numbers(text);
         if (!numbers.containsKey(HAS_LEADER)) {
-            throw new ProbeFailedException("its metrics do not say whether it has a leader");
+            throw new ProbeFailedException(
+                    "the metrics of etcd do not say whether it has a leader");
         }
         long size = numbers.getOrDefault(SIZE, 0L);
         long quota = numbers.getOrDefault(QUOTA, 0L);
@@ -56,7 +57,7 @@ final class EtcdNumbers {
         }
         if (quota > 0 && size >= quota) {
             throw new ProbeFailedException(
-                    "NOSPACE: its database has %d bytes, of %d that it may have"
+                    "NOSPACE: the etcd database has %d bytes, and its quota is %d"
                             .formatted(size, quota),
                     details);
         }

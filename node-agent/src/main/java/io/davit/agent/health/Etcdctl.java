@@ -41,7 +41,7 @@ public final class Etcdctl {
         try {
             return Json.read(run(endpoint, deadline, arguments));
         } catch (JacksonException e) {
-            throw new IOException("etcdctl answered no JSON", e);
+            throw new IOException("etcdctl did not print valid JSON", e);
         }
     }
 

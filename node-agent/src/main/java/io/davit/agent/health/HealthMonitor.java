@@ -101,7 +101,7 @@ public final class HealthMonitor implements AutoCloseable {
                 try {
                     round();
                 } catch (RuntimeException e) {
-                    LOG.error("cannot watch the host's health", e);
+                    LOG.error("cannot monitor the host's health", e);
                 }
                 clock.sleep(pause(Duration.ofNanos(clock.nanoTime() - began)));
             }
@@ -156,7 +156,7 @@ public final class HealthMonitor implements AutoCloseable {
             if (earlier == null || earlier.isDone()) {
                 begun.put(it, readers.submit(() -> ask(it)));
             } else {
-                take(it, ProbeReading.failed("it has still not answered"));
+                take(it, ProbeReading.failed("the previous probe has still not answered"));
             }
         }
         unended.putAll(begun);
@@ -178,7 +178,7 @@ public final class HealthMonitor implements AutoCloseable {
             return ProbeReading.failed("no answer within %d s".formatted(DEADLINE.toSeconds()));
         } catch (ExecutionException e) {
             LOG.warn("cannot read probe {} of {}", it.probe(), it.role(), e.getCause());
-            return ProbeReading.failed("the agent cannot read it: " + e.getCause());
+            return ProbeReading.failed("the agent cannot run the probe: " + e.getCause());
         }
     }
 

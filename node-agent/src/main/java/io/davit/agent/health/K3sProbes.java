@@ -71,7 +71,7 @@ final class K3sProbes {
         var details = node(name, deadline);
         if (!details.kubeletVersion().equals(version)) {
             throw new ProbeFailedException(
-                    "node %s runs %s".formatted(name, details.kubeletVersion()), details);
+                    "node %s still runs %s".formatted(name, details.kubeletVersion()), details);
         }
         return details;
     }
@@ -86,7 +86,7 @@ final class K3sProbes {
                 .asString("")
                 .equals(before)) {
             throw new ProbeFailedException(
-                    "node %s has said nothing since it has booted".formatted(name));
+                    "node %s has not reported its status since it booted".formatted(name));
         }
         return ProbeDetails.NONE;
     }
@@ -138,7 +138,8 @@ final class K3sProbes {
                         condition.path("message").asString(""));
             }
         }
-        return new ProbeDetails.NodeCondition("Unknown", "", "it says nothing yet");
+        return new ProbeDetails.NodeCondition(
+                "Unknown", "", "the node has not reported its status yet");
     }
 
     /** The endpoint by which this host has joined. */
@@ -187,7 +188,7 @@ final class K3sProbes {
         try {
             return Json.read(text);
         } catch (JacksonException e) {
-            throw new ProbeFailedException("the API server answered no JSON");
+            throw new ProbeFailedException("the API server's answer is not valid JSON");
         }
     }
 

@@ -51,7 +51,7 @@ final class NamedWorkload {
         if (workload.at("/status/observedGeneration").asLong(0)
                 < workload.at("/metadata/generation").asLong(0)) {
             throw new ProbeFailedException(
-                    shown + " has changed, and its controller has not seen that yet");
+                    shown + " was updated, and its controller has not processed the update yet");
         }
         int wanted =
                 perNode

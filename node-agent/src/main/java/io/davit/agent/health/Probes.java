@@ -70,13 +70,13 @@ public final class Probes {
             throws ProbeFailedException {
         if (!grammars.keySet().equals(arguments.keySet())) {
             throw new ProbeFailedException(
-                    "arguments %s are needed".formatted(new TreeMap<>(grammars).keySet()));
+                    "expected the arguments %s".formatted(new TreeMap<>(grammars).keySet()));
         }
         for (var argument : arguments.entrySet()) {
             Pattern grammar = grammars.get(argument.getKey());
             if (grammar == null || !grammar.matcher(argument.getValue()).matches()) {
                 throw new ProbeFailedException(
-                        "argument %s is \"%s\""
+                        "argument %s has the invalid value \"%s\""
                                 .formatted(
                                         argument.getKey(), Names.printable(argument.getValue())));
             }
@@ -91,14 +91,14 @@ public final class Probes {
         return switch (probe) {
             case Probe.Reaches _ -> {
                 if (Integer.parseInt(port) > 65535) {
-                    throw new ProbeFailedException("there is no port " + port);
+                    throw new ProbeFailedException("invalid port " + port);
                 }
                 system.network().reach(address, Integer.parseInt(port), shorter(REACH, deadline));
                 yield ProbeDetails.NONE;
             }
             case Probe.Taken _ -> {
                 if (!system.network().isTaken(address)) {
-                    throw new ProbeFailedException("nobody answers at " + address);
+                    throw new ProbeFailedException("no host responds at " + address);
                 }
                 yield ProbeDetails.NONE;
             }
@@ -106,7 +106,7 @@ public final class Probes {
             case Probe.EtcdMember _ -> member(deadline);
             case Probe.EtcdKey key -> {
                 if (!etcd.hasKey(etcd.ownEndpoint(), key.prefix(), deadline)) {
-                    throw new ProbeFailedException("no key " + key.prefix() + "… stands in etcd");
+                    throw new ProbeFailedException("etcd has no key " + key.prefix() + "…");
                 }
                 yield ProbeDetails.NONE;
             }

@@ -47,7 +47,7 @@ public final class SnapshotRestore {
                     return member.substring(name.length() + 1);
                 }
             }
-            throw new IOException("%s is none of the members %s".formatted(name, members));
+            throw new IOException("%s is not one of the members %s".formatted(name, members));
         }
     }
 

@@ -128,7 +128,7 @@ final class SystemWorkloads {
             String type = condition.path("type").asString("");
             Instant since = time(condition.path("lastTransitionTime").asString(""));
             if (type.equals("PodScheduled") && !is) {
-                String message = condition.path("message").asString("no node takes it");
+                String message = condition.path("message").asString("the Pod cannot be scheduled");
                 return Optional.of(new Cause(message, since, true));
             }
             if (type.equals("Ready") && !is) {
@@ -154,7 +154,7 @@ final class SystemWorkloads {
                 .filter(Cause::telling)
                 .findFirst()
                 .or(() -> waiting.stream().findFirst())
-                .orElseGet(() -> new Cause("it runs and is not ready", since, false));
+                .orElseGet(() -> new Cause("the Pod is running but not ready", since, false));
     }
 
     private static Instant time(String text) {

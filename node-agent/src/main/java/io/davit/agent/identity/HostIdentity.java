@@ -31,7 +31,9 @@ public record HostIdentity(
         bundle = List.copyOf(bundle);
         if (chain.isEmpty() || bundle.isEmpty()) {
             throw new IllegalArgumentException(
-                    "cannot use identity " + hostId + ": its chain or its bundle is empty");
+                    "cannot use identity "
+                            + hostId
+                            + ": its certificate chain or CA bundle is empty");
         }
     }
 
@@ -76,12 +78,12 @@ public record HostIdentity(
         Instant from = chain.getFirst().getNotBefore().toInstant();
         if (now.isBefore(from)) {
             return Optional.of(
-                    "this host's certificate is valid from %s, and its clock says %s: set the clock"
+                    "this host's certificate is not valid before %s, but the host's clock says %s; set the clock"
                             .formatted(from, now));
         }
         if (now.isAfter(end())) {
             return Optional.of(
-                    "this host's certificate ended at %s, and its clock says %s: the controller is asked for another one; if the clock is wrong, set it"
+                    "this host's certificate expired at %s, and the host's clock says %s; requesting a new certificate; if the clock is wrong, set it"
                             .formatted(end(), now));
         }
         return Optional.empty();

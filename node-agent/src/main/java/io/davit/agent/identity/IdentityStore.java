@@ -121,7 +121,7 @@ public final class IdentityStore {
         var chain = Pem.certificates(chainPem);
         if (!together(keyPem, chainPem).equals(host.get(TOGETHER))
                 && !Keys.isPair(key, chain.getFirst().getPublicKey())) {
-            throw new IllegalArgumentException("the certificate is not that of the key");
+            throw new IllegalArgumentException("the certificate does not match the key");
         }
         return new HostIdentity(
                 new HostId(host.getOrDefault("host-id", "")),

@@ -40,11 +40,12 @@ public record Machine(String machineId, String productUuid) {
     public Optional<String> differenceFrom(Machine enrolled) {
         if (differs(machineId, enrolled.machineId)) {
             return Optional.of(
-                    "its machine-id was %s and is %s".formatted(enrolled.machineId, machineId));
+                    "the machine-id changed from %s to %s"
+                            .formatted(enrolled.machineId, machineId));
         }
         if (differs(productUuid, enrolled.productUuid)) {
             return Optional.of(
-                    "its product UUID was %s and is %s"
+                    "the product UUID changed from %s to %s"
                             .formatted(enrolled.productUuid, productUuid));
         }
         return Optional.empty();

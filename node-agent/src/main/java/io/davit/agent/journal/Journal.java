@@ -94,10 +94,7 @@ public final class Journal implements AutoCloseable {
                 records.add(record.get());
             } else if (!last) {
                 throw new CorruptJournalException(
-                        """
-                        cannot read journal %s: record %d is damaged and others follow it; what was done is not known. \
-                        Move the file away after looking at the host, then start the agent again\
-                        """
+                        "cannot read journal %s: record %d is damaged, so the agent cannot tell which steps it has run; check the host, move the file elsewhere, then start the agent again"
                                 .formatted(file, number));
             }
             start = end + 1;

@@ -69,7 +69,7 @@ final class LedgerText {
             JsonNode json, String name, Function<JsonNode, T> read) {
         JsonNode members = json.path(name);
         if (!members.isObject()) {
-            throw new IllegalArgumentException("it has no " + name);
+            throw new IllegalArgumentException("the field " + name + " is missing");
         }
         var map = new TreeMap<String, T>();
         members.properties()

@@ -54,7 +54,7 @@ public final class Json {
         }
         JsonNode node = node(parser);
         if (parser.nextToken() != null) {
-            throw new StreamReadException(parser, "there is something behind its end");
+            throw new StreamReadException(parser, "unexpected text after the end of the value");
         }
         return node;
     }
@@ -89,7 +89,7 @@ public final class Json {
             case VALUE_TRUE -> NODES.booleanNode(true);
             case VALUE_FALSE -> NODES.booleanNode(false);
             case VALUE_NULL -> NODES.nullNode();
-            default -> throw new StreamReadException(parser, "there is no value");
+            default -> throw new StreamReadException(parser, "expected a value");
         };
     }
 

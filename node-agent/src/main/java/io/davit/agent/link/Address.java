@@ -50,9 +50,7 @@ public record Address(String host, int port) {
             return text;
         }
         throw new IllegalArgumentException(
-                """
-                "%s" does not name a host: a DNS name, an IPv4 address or an IPv6 address in brackets is needed\
-                """
+                "\"%s\" is not a valid host; expected a DNS name, an IPv4 address or an IPv6 address in brackets"
                         .formatted(Names.printable(whole)));
     }
 

@@ -99,15 +99,16 @@ public final class ControllerTrust extends X509ExtendedTrustManager {
             if (pins.contains(Keys.pin(certificate.getPublicKey()))) {
                 if (certificate.getBasicConstraints() < 0) {
                     throw new UntrustedException(
-                            "the certificate with the token's pin is not that of a CA");
+                            "the certificate that matches the token's CA fingerprint is not a CA"
+                                    + " certificate");
                 }
                 found.add(certificate);
             }
         }
         if (found.isEmpty()) {
             throw new UntrustedException(
-                    "no certificate of its chain has the token's pin: this is not the controller"
-                            + " that made the token");
+                    "no certificate in its chain matches the token's CA fingerprint, so the token"
+                            + " was created by a different controller");
         }
         return found;
     }
@@ -133,7 +134,8 @@ public final class ControllerTrust extends X509ExtendedTrustManager {
                                 roots.stream().noneMatch(root -> isSame(certificate, root)))
                         .toList();
         if (path.isEmpty()) {
-            throw new UntrustedException("it presents a CA's certificate as its own");
+            throw new UntrustedException(
+                    "the controller uses a CA certificate as its server certificate");
         }
         try {
             var parameters =
@@ -165,23 +167,24 @@ public final class ControllerTrust extends X509ExtendedTrustManager {
     private String whyInvalid(CertPathValidatorException failure, X509Certificate leaf) {
         if (failure.getCause() instanceof CertificateNotYetValidException
                 || failure.getCause() instanceof CertificateExpiredException) {
-            return "it is valid from %s to %s, and this host's clock says %s: set the clock that is wrong"
+            return "the certificate is valid from %s to %s, but this host's clock says %s; check the clocks of the host and the controller"
                     .formatted(
                             leaf.getNotBefore().toInstant(),
                             leaf.getNotAfter().toInstant(),
                             clock.instant());
         }
-        return "its chain does not lead to a trusted root: %s"
+        return "the certificate is not signed by a trusted CA: %s"
                 .formatted(Names.printable(String.valueOf(failure.getMessage())));
     }
 
     private static void checkName(X509Certificate leaf) throws CertificateException {
         var uses = Optional.ofNullable(leaf.getExtendedKeyUsage()).orElse(List.of());
         if (!uses.contains(SERVER_AUTH)) {
-            throw new UntrustedException("it is not for serverAuth");
+            throw new UntrustedException("the certificate is not valid for server authentication");
         }
         if (!uris(leaf).equals(List.of(Identities.CONTROLLER))) {
-            throw new UntrustedException("it is not named " + Identities.CONTROLLER);
+            throw new UntrustedException(
+                    "the certificate is not issued to " + Identities.CONTROLLER);
         }
     }
 

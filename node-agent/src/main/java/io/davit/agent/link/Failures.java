@@ -25,13 +25,14 @@ public final class Failures {
         for (int depth = 0; cause != null && depth < DEEPEST; depth++) {
             switch (cause) {
                 case ControllerTrust.UntrustedException e -> {
-                    return "its certificate is refused: " + message(e);
+                    return "the controller's certificate is rejected: " + message(e);
                 }
                 case CertificateException e -> {
-                    return "its certificate is refused: " + Names.printable(message(e));
+                    return "the controller's certificate is rejected: "
+                            + Names.printable(message(e));
                 }
                 case UnknownHostException _ -> {
-                    return "its name cannot be resolved";
+                    return "the controller's name cannot be resolved";
                 }
                 case SocketException e -> {
                     return Names.printable(message(e));

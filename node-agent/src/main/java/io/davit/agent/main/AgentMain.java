@@ -105,10 +105,10 @@ public final class AgentMain {
             }
             return 0;
         } catch (InterruptedException _) {
-            LOG.info("stopped; services on this host go on");
+            LOG.info("the agent has stopped; the services on this host keep running");
             return 0;
         } catch (IOException | RuntimeException e) {
-            LOG.error("cannot work", e);
+            LOG.error("the agent failed", e);
             return CANNOT_WORK;
         } finally {
             stopped.countDown();
@@ -120,7 +120,7 @@ public final class AgentMain {
         Files.createDirectories(
                 state, PosixFilePermissions.asFileAttribute(AtomicFiles.permissions(0700)));
         return StateLock.take(
-                state, "another davit-agent runs on it; stop it first: systemctl stop davit-agent");
+                state, "another davit-agent is using it; run `systemctl stop davit-agent` first");
     }
 
     private static Optional<AgentConfig> configuration(Path file) throws InterruptedException {
@@ -150,14 +150,14 @@ public final class AgentMain {
                 case IdentityStore.Found.Nothing() ->
                         print(
                                 System.err,
-                                "this host has no identity yet; while it waits for approval its log"
-                                        + " has the words: journalctl -u davit-agent",
+                                "this host is not enrolled yet; while it waits for approval,"
+                                        + " `journalctl -u davit-agent` shows its fingerprint",
                                 CANNOT_WORK);
                 case IdentityStore.Found.Stale stale -> print(System.err, stale.why(), CANNOT_WORK);
                 case IdentityStore.Found.Broken(String why) -> print(System.err, why, CANNOT_WORK);
             };
         } catch (IOException e) {
-            return print(System.err, "cannot tell the fingerprint: " + e, CANNOT_WORK);
+            return print(System.err, "cannot read the fingerprint: " + e, CANNOT_WORK);
         }
     }
 
@@ -169,13 +169,13 @@ public final class AgentMain {
             journal.forgetEpoch();
             return print(
                     System.out,
-                    "epoch %d is forgotten; start the agent again: systemctl start davit-agent"
+                    "epoch %d was reset; run `systemctl start davit-agent` to start the agent again"
                             .formatted(forgotten),
                     0);
         } catch (IOException e) {
             return print(
                     System.err,
-                    "davit-agent: cannot forget the epoch: " + e.getMessage(),
+                    "davit-agent: cannot reset the epoch: " + e.getMessage(),
                     CANNOT_WORK);
         }
     }
@@ -185,7 +185,7 @@ public final class AgentMain {
         main.interrupt();
         try {
             if (!stopped.await(STOP_DEADLINE.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("not everything was put away in {} s", STOP_DEADLINE.toSeconds());
+                LOG.warn("the shutdown did not finish within {} s", STOP_DEADLINE.toSeconds());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -34,12 +34,12 @@ sealed interface CommandLine {
     String USAGE =
             """
             davit-agent run [--config FILE] [--state DIRECTORY]
-                                              the agent, as davit-agent.service starts it
+                                              run the agent; davit-agent.service does this
             davit-agent doctor [--role ROLE]... [--controller HOST] [--config FILE] [--state DIRECTORY] [-o json]
-                                              what would be in the way of a host here; changes nothing
-            davit-agent epoch --reset         forget the highest epoch obeyed (agent stopped; root)
-            davit-agent fingerprint           six words of this host's key, as davit hosts shows them
-            davit-agent version
+                                              check whether this machine can be a host; changes nothing
+            davit-agent epoch --reset         accept a controller with an older epoch (as root, with the agent stopped)
+            davit-agent fingerprint           print the six-word fingerprint of this host's key, as in davit hosts
+            davit-agent version               print the version
             """;
 
     /** The agent itself. */
@@ -80,8 +80,8 @@ sealed interface CommandLine {
             case "epoch" ->
                     arguments.equals(List.of("epoch", "--reset"))
                             ? new ResetEpoch()
-                            : new Wrong("epoch knows --reset only");
-            case "" -> new Wrong("no command is given");
+                            : new Wrong("epoch accepts only --reset");
+            case "" -> new Wrong("a command is missing");
             case String other ->
                     new Wrong(
                             "unknown command \"%s\"%s"
@@ -105,7 +105,7 @@ sealed interface CommandLine {
                 case "--config" -> config = Path.of(options.get(i + 1));
                 case "--state" -> state = Path.of(options.get(i + 1));
                 default -> {
-                    return new Wrong("run knows --config FILE and --state DIRECTORY only");
+                    return new Wrong("run accepts only --config FILE and --state DIRECTORY");
                 }
             }
         }
@@ -125,7 +125,7 @@ sealed interface CommandLine {
             String option = options.get(i);
             if (!DOCTOR_OPTIONS.contains(option)) {
                 return new Wrong(
-                        "unknown option \"%s\"%s; doctor knows %s"
+                        "unknown option \"%s\"%s; doctor accepts %s"
                                 .formatted(
                                         Names.printable(option),
                                         Nearest.hint(option, DOCTOR_OPTIONS),
@@ -152,7 +152,7 @@ sealed interface CommandLine {
                 case "--state" -> state = Path.of(value);
                 case "-o" -> {
                     if (!List.of("text", "json").contains(value)) {
-                        return new Wrong("-o is text or json");
+                        return new Wrong("-o must be text or json");
                     }
                     json = value.equals("json");
                 }

@@ -75,7 +75,7 @@ final class DoctorCommand {
             first.add(
                     DoctorFinding.warn(
                             "configuration",
-                            "neither %s nor a file %s.d/*.conf names a controller yet, so none is looked for"
+                            "no controller is set in %s or %s.d/*.conf, so the connection was not checked"
                                     .formatted(asked.config(), asked.config()),
                             "davit-agent doctor --controller HOST"));
         } catch (IllegalArgumentException e) {
@@ -89,7 +89,7 @@ final class DoctorCommand {
                     DoctorFinding.fail(
                             "configuration",
                             String.join("; ", e.problems()),
-                            "mend " + asked.config()));
+                            "fix " + asked.config()));
         } catch (IOException e) {
             first.add(
                     DoctorFinding.warn(
@@ -103,15 +103,17 @@ final class DoctorCommand {
     private Ledger ledger(Path state) {
         try {
             if (Files.isDirectory(state) && !Files.isReadable(state)) {
-                throw new IOException(state + " is not to be read by this user");
+                throw new IOException(state + " is not readable by this user");
             }
             return LedgerStore.open(state.resolve("ledger")).ledger();
         } catch (IOException e) {
             first.add(
                     DoctorFinding.warn(
                             "ledger",
-                            "what Davit made here cannot be read: " + e.getMessage(),
-                            "run this as root; what is Davit's own is told as foreign below"));
+                            "cannot read the record of what Davit installed here: "
+                                    + e.getMessage(),
+                            "run this as root; otherwise Davit's own files are reported as"
+                                    + " conflicts below"));
             return Ledger.EMPTY;
         }
     }

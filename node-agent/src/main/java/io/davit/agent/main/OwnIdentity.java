@@ -40,9 +40,9 @@ final class OwnIdentity implements IdentityKeeper {
             case Found.Nothing() -> LOG.info("this host is not enrolled yet");
             case Found.Stale stale -> {
                 LOG.warn(
-                        "the identity of host {} is not used on this machine: {}; the disk was"
-                                + " moved or copied. It is kept in {}; a new token makes this a"
-                                + " host of its own",
+                        "not using the identity of host {} on this machine: {}, so the disk was"
+                                + " moved or copied. The identity is kept in {}. Provide a new join"
+                                + " token to enroll this machine as a new host",
                         stale.hostId(),
                         stale.why(),
                         identities.setAside("identity.stale"));
@@ -51,10 +51,10 @@ final class OwnIdentity implements IdentityKeeper {
                 LOG.error("{}", why);
                 var before = identities.before(machine);
                 if (before.isPresent()) {
-                    LOG.warn("{} has the identity before that one, and tries it", before.get());
+                    LOG.warn("trying the previous identity of {}", before.get());
                     return before.get();
                 }
-                LOG.error("a new token makes a new one");
+                LOG.error("provide a new join token to enroll again");
                 identities.setAside("identity.broken");
             }
         }

@@ -56,9 +56,9 @@ final class MachineObstacles {
                         obstacle(
                                 ObstacleKind.OBSTACLE_KIND_NOEXEC,
                                 directory,
-                                "%s is mounted noexec, and programs are run from %s"
+                                "%s is mounted noexec, but programs must run from %s"
                                         .formatted(nearest, directory),
-                                "mount -o remount,exec %1$s, and take noexec out of /etc/fstab; or mount a file system of its own at %2$s"
+                                "run `mount -o remount,exec %1$s` and remove noexec from /etc/fstab, or mount a separate file system at %2$s"
                                         .formatted(nearest, directory)))
                 : Optional.empty();
     }
@@ -91,7 +91,7 @@ final class MachineObstacles {
                 obstacle(
                         ObstacleKind.OBSTACLE_KIND_CGROUPS,
                         String.join(" ", missing),
-                        "the kernel runs without the cgroup controller %s, and K3s ends at once then"
+                        "the kernel runs without the cgroup controller %s, so K3s cannot start"
                                 .formatted(String.join(", ", missing)),
                         "add \"%s\" to %s, and reboot"
                                 .formatted(String.join(" ", words), commandLine(host))));
@@ -101,7 +101,7 @@ final class MachineObstacles {
     private static String commandLine(ReadOnlyHost host) throws IOException {
         for (String file : List.of("/boot/firmware/cmdline.txt", "/boot/cmdline.txt")) {
             if (host.status(file).isPresent()) {
-                return "the one line of " + file;
+                return "the kernel command line in " + file;
             }
         }
         return "GRUB_CMDLINE_LINUX in /etc/default/grub, run update-grub";

@@ -161,11 +161,8 @@ public final class Obstacles {
                                                                 : status.fragmentPath()))
                         .setRemedy(
                                 masked
-                                        ? "systemctl unmask " + unit.serviceName()
-                                        : """
-                                        systemctl disable --now %s, remove the package or file that brings it, \
-                                        then systemctl daemon-reload\
-                                        """
+                                        ? "run `systemctl unmask " + unit.serviceName() + "`"
+                                        : "run `systemctl disable --now %s`, remove the package or file that provides the unit, then run `systemctl daemon-reload`"
                                                 .formatted(unit.serviceName()))
                         .build());
     }
@@ -195,7 +192,7 @@ public final class Obstacles {
                 .setKind(ObstacleKind.OBSTACLE_KIND_NOT_OURS)
                 .setWhat(path)
                 .setWhy("path " + path + " exists and was not made by Davit")
-                .setRemedy("look at it, then move it away or remove it")
+                .setRemedy("check the file, then move or delete it")
                 .build();
     }
 }

@@ -122,7 +122,8 @@ public final class OverlayHost implements ReadOnlyHost {
         Entry entry = entries.get(path);
         if (entry != null) {
             return entry.content()
-                    .orElseThrow(() -> new IOException(path + " is not known before it is made"));
+                    .orElseThrow(() ->
+                            new IOException(path + " does not exist until the plan is applied"));
         }
         if (isGone(path)) {
             throw new IOException(path + " does not exist");

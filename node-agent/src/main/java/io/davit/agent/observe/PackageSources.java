@@ -40,16 +40,10 @@ final class PackageSources {
                 .setKind(ObstacleKind.OBSTACLE_KIND_NO_PACKAGE_SOURCE)
                 .setWhat(name)
                 .setWhy(
-                        """
-                        package %s is not installed, this host's apt has no source, \
-                        and the controller holds no packages for %s\
-                        """
+                        "package %s is not installed, this host has no apt source, and the controller has no packages for %s"
                                 .formatted(name, SupportedSystems.name(host)))
                 .setRemedy(
-                        """
-                        on a machine with a network: davit artifacts export --os %s; here: davit artifacts import. \
-                        Or give the host's apt a mirror of the site\
-                        """
+                        "run `davit artifacts export --os %s` on a machine with internet access and then `davit artifacts import`, or configure an apt mirror on the host"
                                 .formatted(SupportedSystems.name(host)))
                 .build();
     }

@@ -40,11 +40,12 @@ final class PendingReboot {
         try {
             if (files.status(REQUIRED).isPresent()) {
                 var packages = packages();
-                causes.addAll(packages.isEmpty() ? List.of(REQUIRED + " is there") : few(packages));
+                causes.addAll(packages.isEmpty() ? List.of(REQUIRED + " exists") : few(packages));
             }
             var modules = files.list(MODULES);
             if (!kernel.isEmpty() && !modules.isEmpty() && !modules.contains(kernel)) {
-                causes.add("the modules of the running kernel, %s, are gone".formatted(kernel));
+                causes.add(
+                        "the modules of the running kernel %s have been removed".formatted(kernel));
             }
         } catch (IOException e) {
             // what was found counts

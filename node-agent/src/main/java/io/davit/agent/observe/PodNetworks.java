@@ -53,7 +53,7 @@ public final class PodNetworks {
                                         "an earlier cluster left the network interface "
                                                 + String.join(", ", left))
                                 .setRemedy(
-                                        "reboot, or: ip link delete "
+                                        "reboot the host, or run: ip link delete "
                                                 + String.join("; ip link delete ", left))
                                 .build());
     }
@@ -83,9 +83,9 @@ public final class PodNetworks {
                                 .setKind(ObstacleKind.OBSTACLE_KIND_LEFTOVER_NETWORK)
                                 .setWhat(DIRECTORY)
                                 .setWhy(
-                                        "an earlier cluster left %s: nodes would be Ready with that network"
+                                        "an earlier cluster left the CNI configuration %s, which the new node would use"
                                                 .formatted(String.join(", ", left)))
-                                .setRemedy("rm -r " + String.join(" ", left))
+                                .setRemedy("run: rm -r " + String.join(" ", left))
                                 .build());
     }
 

@@ -56,7 +56,7 @@ final class UnitAdditions {
      * @param installed whether the unit's role is; it may run with them then
      */
     static List<Obstacle> of(Unit unit, boolean installed, ReadOnlyHost host) throws IOException {
-        String restart = installed ? "; then systemctl restart " + unit.name() : "";
+        String restart = installed ? "; then run `systemctl restart " + unit.name() + "`" : "";
         var found = new ArrayList<Obstacle>();
         for (String directory : directories(unit, installed)) {
             String additions = directory + "/" + unit.serviceName() + ".d";
@@ -68,7 +68,7 @@ final class UnitAdditions {
                                 additions,
                                 "%s was not made by Davit and would change %s"
                                         .formatted(additions, unit.serviceName()),
-                                "look at it, then remove it, and systemctl daemon-reload%s; settings of a proxy belong into /etc/default/%s"
+                                "check the file, remove it and run `systemctl daemon-reload`%s; put proxy settings in /etc/default/%s"
                                         .formatted(restart, unit.name())));
             }
         }
@@ -78,7 +78,7 @@ final class UnitAdditions {
                             RULING,
                             directory + "/" + unit.name(),
                             unit,
-                            "take that line out" + restart + "; settings of a proxy may stay",
+                            "remove that line" + restart + "; proxy settings may stay",
                             host));
         }
         if (installed && unit.name().startsWith("k3s")) {
@@ -86,7 +86,7 @@ final class UnitAdditions {
             for (String name : host.list(CONFIGURATION)) {
                 String file = CONFIGURATION + "/" + name;
                 if (name.endsWith(".yaml") && !host.ledger().owns(file)) {
-                    found.addAll(winning(JOINING, file, unit, "take that key out" + restart, host));
+                    found.addAll(winning(JOINING, file, unit, "remove that key" + restart, host));
                 }
             }
         }
@@ -105,9 +105,9 @@ final class UnitAdditions {
                 ? Optional.of(
                         obstacle(
                                 old,
-                                "%s is containerd's template in the schema of before containerd 2, which K3s has had since 1.32"
+                                "%s is a template for containerd 1, but K3s has used containerd 2 since 1.32"
                                         .formatted(old),
-                                "write it anew as %s (docs.k3s.io/advanced), and remove this one; then systemctl restart %s"
+                                "rewrite the template as %s (see docs.k3s.io/advanced) and remove the old file; then run `systemctl restart %s`"
                                         .formatted(now, unit.name())))
                 : Optional.empty();
     }
@@ -138,7 +138,7 @@ final class UnitAdditions {
                 .map(name ->
                         obstacle(
                                 file,
-                                "%s sets %s, which wins over Davit's configuration of %s"
+                                "%s sets %s, which overrides Davit's configuration of %s"
                                         .formatted(file, name, unit.serviceName()),
                                 remedy))
                 .toList();

@@ -85,12 +85,12 @@ final class EtcdConfigValidator implements Validator {
                 || !EtcdProfile.DATA_DIR
                         .matcher(dataDir.substring("/var/lib/etcd/".length()))
                         .matches()) {
-            throw wrong("data-dir", "/var/lib/etcd/<incarnation>-<member> is needed", dataDir);
+            throw wrong("data-dir", "expected /var/lib/etcd/<incarnation>-<member>", dataDir);
         }
         if (!List.of("new", "existing").contains(text(config, "initial-cluster-state"))) {
             throw wrong(
                     "initial-cluster-state",
-                    "new or existing is needed",
+                    "expected new or existing",
                     text(config, "initial-cluster-state"));
         }
         for (String urls :
@@ -100,14 +100,14 @@ final class EtcdConfigValidator implements Validator {
                         "initial-advertise-peer-urls",
                         "advertise-client-urls")) {
             if (!HTTPS_URLS.matcher(text(config, urls)).matches()) {
-                throw wrong(urls, "https URLs with a port are needed", text(config, urls));
+                throw wrong(urls, "expected https URLs with a port", text(config, urls));
             }
         }
         if (config.containsKey("listen-metrics-urls")
                 && !text(config, "listen-metrics-urls").equals("http://127.0.0.1:2381")) {
             throw wrong(
                     "listen-metrics-urls",
-                    "http://127.0.0.1:2381 is needed",
+                    "expected http://127.0.0.1:2381",
                     text(config, "listen-metrics-urls"));
         }
         if (config.get("log-outputs") instanceof List<?> outputs
@@ -121,7 +121,7 @@ final class EtcdConfigValidator implements Validator {
     private static void security(
             Map<String, Object> config, String section, String certificate, String ca) {
         if (!(config.get(section) instanceof Map<?, ?> values)) {
-            throw wrong(section, "this section is needed");
+            throw wrong(section, "this section is required");
         }
         for (Object key : values.keySet()) {
             if (!SECURITY_KEYS.contains((String) key)) {
@@ -136,7 +136,7 @@ final class EtcdConfigValidator implements Validator {
 
     private static void needs(Map<?, ?> values, String section, String key, Object wanted) {
         if (!wanted.equals(values.get(key))) {
-            throw wrong(section + "." + key, wanted + " is needed");
+            throw wrong(section + "." + key, wanted + " is required");
         }
     }
 
@@ -144,7 +144,7 @@ final class EtcdConfigValidator implements Validator {
         if (config.get(key) instanceof String text) {
             return text;
         }
-        throw wrong(key, "a string is needed");
+        throw wrong(key, "expected a string");
     }
 
     private static IllegalArgumentException wrong(String key, String why) {

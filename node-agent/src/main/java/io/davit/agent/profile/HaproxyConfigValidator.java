@@ -165,7 +165,7 @@ final class HaproxyConfigValidator implements Validator {
                     named
                             ? words.size() == 1 && NAME.matcher(words.getFirst()).matches()
                             : words.isEmpty(),
-                    "section " + keyword + " has a wrong name");
+                    "section " + keyword + " has an invalid name");
             return keyword;
         }
         need(!section.isEmpty(), refused(keyword) + " outside of the sections that Davit writes");
@@ -179,7 +179,7 @@ final class HaproxyConfigValidator implements Validator {
     private static void keyword(String keyword, List<String> words) {
         switch (keyword) {
             case "server" -> {
-                need(words.size() >= 2, "a server has a name and an address");
+                need(words.size() >= 2, "a server needs a name and an address");
                 need(Names.isLabel(words.get(0)), refused(words.get(0)));
                 need(ADDRESS.matcher(words.get(1)).matches(), refused(words.get(1)));
                 server(words.subList(2, words.size()));
@@ -188,7 +188,7 @@ final class HaproxyConfigValidator implements Validator {
             case "use-server" ->
                     need(
                             DETOUR.matcher(String.join(" ", words)).matches(),
-                            "use-server may ask only which servers are up");
+                            "use-server may only test which servers are up");
             case "bind" ->
                     need(
                             !words.isEmpty()
@@ -202,8 +202,8 @@ final class HaproxyConfigValidator implements Validator {
                             !words.isEmpty()
                                     && LOGS.contains(words.getFirst())
                                     && noPaths(words, 1),
-                            "log goes to one of " + LOGS.stream().sorted().toList());
-            case "mode" -> need(words.equals(List.of("tcp")), "mode tcp is needed");
+                            "log must be one of " + LOGS.stream().sorted().toList());
+            case "mode" -> need(words.equals(List.of("tcp")), "expected mode tcp");
             case "option" ->
                     need(
                             !words.isEmpty() && OPTIONS.contains(words.getFirst()),
@@ -217,7 +217,7 @@ final class HaproxyConfigValidator implements Validator {
                 String fixed = FIXED.get(keyword);
                 need(
                         fixed == null ? noPaths(words, 0) : words.equals(List.of(fixed)),
-                        fixed == null ? "a path is not allowed here" : fixed + " is needed");
+                        fixed == null ? "a path is not allowed here" : fixed + " is required");
             }
         }
     }
@@ -243,11 +243,11 @@ final class HaproxyConfigValidator implements Validator {
         if (words.size() >= 2 && words.getFirst().equals("socket")) {
             need(
                     words.get(1).equals(LoadBalancerProfile.SOCKET),
-                    "the socket " + LoadBalancerProfile.SOCKET + " is needed");
+                    "expected the socket " + LoadBalancerProfile.SOCKET);
             List<String> rest = words.subList(2, words.size());
             need(
                     rest.size() % 2 == 0 && noPaths(rest, 0),
-                    "the socket's settings come with a value each");
+                    "each setting of the socket needs a value");
             for (int i = 0; i < rest.size(); i += 2) {
                 need(
                         Set.of(

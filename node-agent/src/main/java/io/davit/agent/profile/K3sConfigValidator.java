@@ -68,7 +68,7 @@ final class K3sConfigValidator implements Validator {
         }
         fixed.forEach((key, path) -> {
             if (!path.equals(config.get(key))) {
-                throw new IllegalArgumentException("key " + key + ": " + path + " is needed");
+                throw new IllegalArgumentException("key " + key + ": expected " + path);
             }
         });
     }

@@ -90,7 +90,7 @@ final class KeepalivedConfigValidator implements Validator {
             if (!text.isEmpty() && !text.startsWith("#") && !text.startsWith("!")) {
                 String where = "line " + number + ": ";
                 if (text.equals("}")) {
-                    need(!blocks.isEmpty(), where + "there is no block to end");
+                    need(!blocks.isEmpty(), where + "a closing brace has no matching block");
                     blocks.removeLast();
                 } else if (text.endsWith("{")) {
                     open(text.substring(0, text.length() - 1).strip(), blocks, where);
@@ -99,7 +99,7 @@ final class KeepalivedConfigValidator implements Validator {
                 }
             }
         }
-        need(blocks.isEmpty(), "block " + String.join("/", blocks) + " does not end");
+        need(blocks.isEmpty(), "block " + String.join("/", blocks) + " has no closing brace");
     }
 
     private static void open(String head, Deque<String> blocks, String where) {
@@ -116,14 +116,14 @@ final class KeepalivedConfigValidator implements Validator {
                 NAMED.contains(block)
                         ? words.size() == 2 && NAME.matcher(words.get(1)).matches()
                         : words.size() == 1,
-                where + "block " + name + " has a wrong name");
+                where + "block " + name + " has an invalid name");
     }
 
     private static void line(String text, String block, String where) {
         if (block.equals("vrrp_script") && text.matches("script[ \t].*")) {
             need(
                     text.substring("script".length()).strip().equals('"' + SCRIPT + '"'),
-                    where + "script \"" + SCRIPT + "\" is needed");
+                    where + "expected script \"" + SCRIPT + "\"");
             return;
         }
         Pattern form = LINES.get(block);

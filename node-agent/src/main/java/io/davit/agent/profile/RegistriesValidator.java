@@ -37,7 +37,7 @@ final class RegistriesValidator implements Validator {
             number++;
             if (!line.isEmpty() && LINES.stream().noneMatch(p -> p.matcher(line).matches())) {
                 throw new IllegalArgumentException(
-                        "line %d, \"%s\": want mirrors or configs, a registry below them, and below that endpoint, rewrite or tls"
+                        "line %d, \"%s\": expected mirrors or configs, then a registry, then endpoint, rewrite or tls"
                                 .formatted(number, Names.printable(line)));
             }
         }

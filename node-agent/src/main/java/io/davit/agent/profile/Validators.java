@@ -37,7 +37,7 @@ final class Validators {
     /** One PEM private key in the forms that k3s reads; its value is never in the message. */
     static void privateKey(byte[] content) {
         if (!PRIVATE_KEY.matcher(utf8(content)).matches()) {
-            throw new IllegalArgumentException("it is not a single PEM private key");
+            throw new IllegalArgumentException("the content is not a single PEM private key");
         }
     }
 
@@ -45,7 +45,7 @@ final class Validators {
     static void k3sToken(byte[] content) {
         if (!K3S_TOKEN.matcher(utf8(content)).matches()) {
             throw new IllegalArgumentException(
-                    "it is not of the form K10<sha256>::<server or node>:<password>");
+                    "the content does not have the form K10<sha256>::<server or node>:<password>");
         }
     }
 
@@ -57,7 +57,7 @@ final class Validators {
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("it is not UTF-8 text");
+            throw new IllegalArgumentException("the content is not UTF-8 text");
         }
     }
 }

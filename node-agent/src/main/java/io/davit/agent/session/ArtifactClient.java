@@ -37,8 +37,8 @@ final class ArtifactClient implements ArtifactSource {
     public InputStream open(String sha256, long offset) throws IOException {
         var to =
                 channel.get()
-                        .orElseThrow(
-                                () -> new IOException("there is no session with a controller"));
+                        .orElseThrow(() ->
+                                new IOException("the agent is not connected to a controller"));
         var stream =
                 new ChunkStream(
                         to.newCall(AgentGatewayGrpc.getFetchArtifactMethod(), CallOptions.DEFAULT),
@@ -129,7 +129,7 @@ final class ArtifactClient implements ArtifactSource {
                 case Event.Chunk(ArtifactChunk chunk) -> {
                     if (chunk.getOffset() != offset) {
                         throw new IOException(
-                                "the controller sent offset %d where %d was next"
+                                "the controller sent offset %d; expected %d"
                                         .formatted(chunk.getOffset(), offset));
                     }
                     current = chunk.getData().toByteArray();
@@ -141,7 +141,7 @@ final class ArtifactClient implements ArtifactSource {
                 case Event.End(Status status) -> {
                     if (!status.isOk()) {
                         throw new IOException(
-                                "the controller broke off: %s"
+                                "the controller aborted the download: %s"
                                         .formatted(Failures.why(status.asRuntimeException())));
                     }
                     yield false;

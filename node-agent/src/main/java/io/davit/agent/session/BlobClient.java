@@ -45,8 +45,8 @@ final class BlobClient implements BlobSink {
             throws IOException, RefusedException, InterruptedException {
         var to =
                 channel.get()
-                        .orElseThrow(
-                                () -> new IOException("there is no session with a controller"));
+                        .orElseThrow(() ->
+                                new IOException("the agent is not connected to a controller"));
         var call =
                 to.newCall(
                         AgentGatewayGrpc.getPutBlobMethod(),
@@ -110,7 +110,7 @@ final class BlobClient implements BlobSink {
 
         void send(BlobChunk chunk) throws IOException, RefusedException, InterruptedException {
             while (end == null && !call.isReady()) {
-                awaitNews("takes nothing more");
+                awaitNews("has accepted no data");
             }
             if (end != null) {
                 throw ended();
@@ -121,7 +121,7 @@ final class BlobClient implements BlobSink {
         void finish() throws IOException, RefusedException, InterruptedException {
             call.halfClose();
             while (end == null) {
-                awaitNews("does not say that it has all of it");
+                awaitNews("has not confirmed the upload");
             }
             if (!receipt || end == null || !end.isOk()) {
                 throw ended();
@@ -145,7 +145,7 @@ final class BlobClient implements BlobSink {
                 case INVALID_ARGUMENT, UNIMPLEMENTED -> throw new RefusedException(why, false);
                 default -> {}
             }
-            return new IOException("it broke off: " + why);
+            return new IOException("the upload was aborted: " + why);
         }
     }
 }

@@ -56,7 +56,8 @@ final class CertificateRequests implements CertificateIssuer {
             sender.accept(message);
             var reply = waiting.reply().get(deadline.toMillis(), TimeUnit.MILLISECONDS);
             if (reply.getStepUnknown()) {
-                throw new IOException("the controller knows of no such step: " + reply.getError());
+                throw new IOException(
+                        "the controller does not know this step: " + reply.getError());
             }
             if (!reply.getError().isEmpty()) {
                 throw new RefusedException(reply.getError());
@@ -68,7 +69,7 @@ final class CertificateRequests implements CertificateIssuer {
                             .formatted(deadline.toSeconds()),
                     e);
         } catch (ExecutionException e) {
-            throw new IOException("cannot ask for a certificate: " + e.getCause(), e);
+            throw new IOException("cannot request a certificate: " + e.getCause(), e);
         } finally {
             open.remove(id);
         }

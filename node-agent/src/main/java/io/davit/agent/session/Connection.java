@@ -96,7 +96,7 @@ final class Connection implements ClientResponseObserver<AgentMessage, Controlle
                 events.received(this, message);
             }
         } catch (RuntimeException e) {
-            end("cannot go on after a message of the controller: " + e.getMessage());
+            end("cannot process a message from the controller: " + e.getMessage());
             return;
         }
         var stream = out;
@@ -108,7 +108,9 @@ final class Connection implements ClientResponseObserver<AgentMessage, Controlle
     private void greet(ControllerMessage message) {
         if (!message.hasWelcome()) {
             throw new IllegalArgumentException(
-                    "its first message is " + message.getKindCase() + " and not a Welcome");
+                    "the controller's first message is "
+                            + message.getKindCase()
+                            + "; expected Welcome");
         }
         events.welcomed(this, message.getWelcome());
         welcome.complete(true);
@@ -131,7 +133,7 @@ final class Connection implements ClientResponseObserver<AgentMessage, Controlle
         try {
             while (!ended.isDone()) {
                 if (clock.nanoTime() - heardAt > silence) {
-                    end("nothing was heard of it for " + silence / 1_000_000_000 + " s");
+                    end("the controller sent nothing for " + silence / 1_000_000_000 + " s");
                     return;
                 }
                 beatOnce();
@@ -194,7 +196,7 @@ final class Connection implements ClientResponseObserver<AgentMessage, Controlle
     /** Queues an answer; a controller that asks faster than it reads loses its session. */
     void answer(AgentMessage message) {
         if (!outbox.answer(message)) {
-            end("it asks for more than it takes");
+            end("the controller does not read the agent's answers");
             return;
         }
         send();
@@ -231,7 +233,9 @@ final class Connection implements ClientResponseObserver<AgentMessage, Controlle
     @Override
     public void onCompleted() {
         ended.complete(
-                Status.UNAVAILABLE.withDescription("it ended the session").asRuntimeException());
+                Status.UNAVAILABLE
+                        .withDescription("the controller closed the session")
+                        .asRuntimeException());
     }
 
     /** Ends the stream from this side. */
@@ -251,7 +255,10 @@ final class Connection implements ClientResponseObserver<AgentMessage, Controlle
             CompletableFuture.anyOf(welcome, ended)
                     .get(untilWelcome.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException _) {
-            end("no Welcome came within " + untilWelcome.toSeconds() + " s");
+            end(
+                    "the controller did not accept the session within "
+                            + untilWelcome.toSeconds()
+                            + " s");
         } catch (ExecutionException e) {
             return e.getCause() == null ? e : e.getCause();
         }

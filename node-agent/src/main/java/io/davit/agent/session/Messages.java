@@ -71,7 +71,7 @@ final class Messages {
             return result;
         }
         var builder = result.toBuilder();
-        builder.getWouldChangeBuilder().setDiff("(the difference is too long to be shown here)");
+        builder.getWouldChangeBuilder().setDiff("(the diff is too long to show)");
         return builder.build();
     }
 }

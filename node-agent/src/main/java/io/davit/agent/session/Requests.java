@@ -37,7 +37,7 @@ final class Requests implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
     private static final Duration LONGEST_PROBE = Duration.ofSeconds(60);
-    private static final String BUSY = "the agent is busy with earlier questions";
+    private static final String BUSY = "the agent is busy with earlier requests";
 
     private final Engine engine;
     private final CertificateRequests certificates;
@@ -85,9 +85,10 @@ final class Requests implements AutoCloseable {
             case COMMIT ->
                     inOrder(() ->
                             upgrade.commit(message.getCommit(), progress -> tell(from, progress)));
-            case WELCOME -> throw new IllegalArgumentException("it sent a second Welcome");
+            case WELCOME ->
+                    throw new IllegalArgumentException("the controller sent a second Welcome");
             case HEARTBEAT_ACK, RENEW, KIND_NOT_SET ->
-                    LOG.debug("a message of kind {} is not for us", message.getKindCase());
+                    LOG.debug("ignoring a message of kind {}", message.getKindCase());
         }
     }
 
@@ -102,7 +103,7 @@ final class Requests implements AutoCloseable {
                                                         request.getRequestId(), engine.observe())
                                                 .forEach(from::answer)));
         if (!taken) {
-            LOG.warn("observation {} is not made: {}", request.getRequestId(), BUSY);
+            LOG.warn("skipping host inspection {}: {}", request.getRequestId(), BUSY);
         }
     }
 
@@ -128,7 +129,7 @@ final class Requests implements AutoCloseable {
     }
 
     private static List<CheckResult> cannotTell(CheckBatch request, String why) {
-        var answer = CannotTell.newBuilder().setWhy(why).setRemedy("plan again");
+        var answer = CannotTell.newBuilder().setWhy(why).setRemedy("run the command again");
         return request.getStepsList().stream()
                 .map(step ->
                         CheckResult.newBuilder()
@@ -212,8 +213,8 @@ final class Requests implements AutoCloseable {
         try {
             return engine.submit(batch);
         } catch (RuntimeException e) {
-            LOG.error("cannot take a batch", e);
-            return refusal(batch, "the agent cannot take it now: " + e);
+            LOG.error("cannot accept a batch of steps", e);
+            return refusal(batch, "the agent cannot accept the steps now: " + e);
         }
     }
 
@@ -224,7 +225,7 @@ final class Requests implements AutoCloseable {
 
     private static void refuse(Connection from, ExecuteBatch batch, BatchAnswer.Refused refused) {
         LOG.warn(
-                "operation {} is refused: {} ({})",
+                "refused operation {}: {} ({})",
                 Names.printable(batch.getOperationId()),
                 Names.printable(refused.why()),
                 refused.code());
@@ -249,11 +250,11 @@ final class Requests implements AutoCloseable {
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     } catch (RuntimeException e) {
-                        LOG.error("cannot follow an order to upgrade", e);
+                        LOG.error("cannot process an upgrade request", e);
                     }
                 });
         if (!taken) {
-            LOG.info("order {} is not taken: {}", Names.printable(order.getOrderId()), BUSY);
+            LOG.info("refused upgrade request {}: {}", Names.printable(order.getOrderId()), BUSY);
         }
     }
 
@@ -277,7 +278,7 @@ final class Requests implements AutoCloseable {
                     try {
                         task.run();
                     } catch (RuntimeException e) {
-                        LOG.error("cannot follow the controller", e);
+                        LOG.error("cannot process a request from the controller", e);
                     }
                 };
         if (!work.take(safe)) {

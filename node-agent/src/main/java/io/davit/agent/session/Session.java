@@ -120,7 +120,7 @@ public final class Session implements AutoCloseable {
                         && Failures.isUntrusted(failure)
                         && keeper.isReenrolmentWanted(identity)) {
                     // the token says by which root the controller is known now
-                    LOG.warn("{}; a new token is there, enrolling anew", Failures.why(failure));
+                    LOG.warn("{}; found a new token, enrolling again", Failures.why(failure));
                     return;
                 }
                 if (!dialled.wasWelcomed() && isRefused(identity, failure)) {
@@ -129,8 +129,8 @@ public final class Session implements AutoCloseable {
                         case Rejoined.Refused()
                                 when keeper.isReenrolmentWanted(dialled.identity) -> {
                             LOG.warn(
-                                    "the controller refuses {}: {}; a new token is there, enrolling"
-                                            + " anew",
+                                    "the controller rejects {}: {}; found a new token, enrolling"
+                                            + " again",
                                     identity,
                                     Failures.why(failure));
                             return;
@@ -140,7 +140,7 @@ public final class Session implements AutoCloseable {
                     }
                 }
                 LOG.warn(
-                        "no session with the controller at {}: {}; attempt {}, the next in {} s",
+                        "not connected to the controller at {}: {}; attempt {}, retrying in {} s",
                         controller,
                         Failures.why(failure),
                         backoff.failures(),
@@ -208,7 +208,7 @@ public final class Session implements AutoCloseable {
                 Connection connection, ManagedChannel channel, Optional<Duration> within) {
             try {
                 next.set(Optional.of(keeper.renewed(identity, channel, within)));
-                connection.end("its certificate was renewed");
+                connection.end("the host's certificate was renewed");
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (RuntimeException e) {
@@ -291,14 +291,16 @@ public final class Session implements AutoCloseable {
         public void welcomed(Connection connection, Welcome welcome) {
             if (!welcome.getHostId().equals(identity.hostId().value())) {
                 throw new IllegalArgumentException(
-                        "it welcomes host %s, and this is %s"
+                        "the controller addressed host %s, but this is %s"
                                 .formatted(Names.printable(welcome.getHostId()), identity));
             }
             if (welcome.getInventoryKey().size() != INVENTORY_KEY_BYTES) {
-                throw new IllegalArgumentException("its inventory key is not 32 bytes long");
+                throw new IllegalArgumentException(
+                        "the controller's inventory key is not 32 bytes long");
             }
             if (!EPOCH_ID.matcher(welcome.getEpochId()).matches()) {
-                throw new IllegalArgumentException("its epoch id is not 32 hex digits");
+                throw new IllegalArgumentException(
+                        "the controller's epoch ID is not 32 hex digits");
             }
             engine.epoch(welcome.getEpoch(), welcome.getEpochId())
                     .ifPresent(why -> {
@@ -306,7 +308,7 @@ public final class Session implements AutoCloseable {
                     });
             engine.inventoryKey(Secret.of(welcome.getInventoryKey().toByteArray()));
             LOG.info(
-                    "session with the controller at {} (version {}, epoch {}) as {}",
+                    "connected to the controller at {} (version {}, epoch {}) as {}",
                     controller,
                     Names.printable(welcome.getControllerVersion()),
                     welcome.getEpoch(),
@@ -347,7 +349,7 @@ public final class Session implements AutoCloseable {
                 Messages.observation(0, engine.observe()).forEach(connection.get()::answer);
             }
         } catch (RuntimeException e) {
-            LOG.error("cannot observe after a change", e);
+            LOG.error("cannot inspect the host after a change", e);
         }
     }
 

@@ -135,7 +135,7 @@ final class ApiCalls {
     }
 
     private static StepEnded unanswered(IOException e) {
-        String why = "cannot ask the API server: " + e.getMessage();
+        String why = "cannot reach the API server: " + e.getMessage();
         return e instanceof SizeLimit.ExceededException
                 ? StepEnded.failed(why)
                 : StepEnded.retry(Duration.ofSeconds(5), why);

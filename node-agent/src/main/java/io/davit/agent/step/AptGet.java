@@ -71,16 +71,16 @@ final class AptGet {
     Optional<String> install(String name) throws StepEnded, IOException, InterruptedException {
         work.progress("reading the package index");
         Optional<String> unread = update();
-        unread.ifPresent(it -> work.progress("passing over a source of apt: " + it));
+        unread.ifPresent(it -> work.progress("skipping an apt source: " + it));
         work.progress("installing " + name);
         Finished finished = tryInstall(name);
         for (Repair repair : repairs()) {
             if (!finished.ok() && repair.asked().matcher(finished.stdout()).find()) {
                 work.progress(
-                        "ending an installation that was cut off: "
+                        "finishing an interrupted package installation: "
                                 + String.join(" ", repair.argv()));
                 // what it cannot mend, apt says once more
-                work.patiently("end it", repair.what(), repair.argv());
+                work.patiently("finish the interrupted installation", repair.what(), repair.argv());
                 finished = tryInstall(name);
             }
         }
@@ -90,8 +90,7 @@ final class AptGet {
                             .formatted(
                                     name,
                                     said(ERROR, finished).orElse(finished.cause()),
-                                    unread.map(it -> "; a source was passed over: " + it)
-                                            .orElse("")),
+                                    unread.map(it -> "; apt skipped a source: " + it).orElse("")),
                     lastLines(finished));
         }
         return unread;

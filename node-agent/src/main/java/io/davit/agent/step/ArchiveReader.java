@@ -57,7 +57,7 @@ final class ArchiveReader {
                     entry != null;
                     entry = tar.getNextEntry()) {
                 if (++entries > MOST_ENTRIES) {
-                    throw new IOException("it has more than " + MOST_ENTRIES + " entries");
+                    throw new IOException("the archive has more than " + MOST_ENTRIES + " entries");
                 }
                 Optional<Member> member = wanted(entry.getName());
                 if (member.isPresent()) {
@@ -67,14 +67,15 @@ final class ArchiveReader {
         }
         for (Member member : members) {
             if (member.required() && !found.contains(member.fileName())) {
-                throw new IOException("it has no " + member.fileName());
+                throw new IOException("the archive does not contain " + member.fileName());
             }
         }
     }
 
     private Optional<Member> wanted(String name) throws IOException {
         if (name.startsWith("/") || List.of(name.split("/", -1)).contains("..")) {
-            throw new IOException("its entry " + Names.printable(name) + " leads outside");
+            throw new IOException(
+                    "the entry " + Names.printable(name) + " points outside the archive");
         }
         var matcher = ONE_DIRECTORY_DEEP.matcher(name);
         if (!matcher.matches()) {
@@ -93,22 +94,23 @@ final class ArchiveReader {
             throws IOException {
         String name = member.fileName();
         if (!TarEntries.isPlainFile(entry)) {
-            throw new IOException("its " + name + " is not a plain file");
+            throw new IOException("the entry " + name + " is not a regular file");
         }
         if (TarEntries.hasSetId(entry)) {
-            throw new IOException("its " + name + " is setuid or setgid");
+            throw new IOException("the entry " + name + " is setuid or setgid");
         }
         if (entry.getSize() > longestMember) {
             throw new IOException(
-                    "its %s has %d bytes, at most %d are allowed"
+                    "the entry %s has %d bytes; the limit is %d"
                             .formatted(name, entry.getSize(), longestMember));
         }
         if (!found.add(name)) {
-            throw new IOException("it has " + name + " twice");
+            throw new IOException("the archive contains " + name + " twice");
         }
         Path target = into.resolve(name).normalize();
         if (!target.startsWith(into)) {
-            throw new IOException("its entry " + Names.printable(name) + " leads outside");
+            throw new IOException(
+                    "the entry " + Names.printable(name) + " points outside the archive");
         }
         try (var out =
                 Files.newOutputStream(

@@ -62,20 +62,20 @@ final class ArtifactContent {
         }
         if (!VERSION.matcher(ensure.getVersion()).matches()) {
             throw StepEnded.failed(
-                    cannot + "version \"" + Names.printable(ensure.getVersion()) + "\"");
+                    cannot + "invalid version \"" + Names.printable(ensure.getVersion()) + "\"");
         }
         if (!ensure.getArch().equals(arch)) {
             throw StepEnded.failed(
-                    "%sit is for %s, this host is %s"
+                    "%sthe file is for %s, but this host is %s"
                             .formatted(cannot, Names.printable(ensure.getArch()), arch));
         }
         if (ensure.getSizeBytes() <= 0 || ensure.getSizeBytes() > 8L * 1024 * 1024 * 1024) {
-            throw StepEnded.failed(cannot + "size " + ensure.getSizeBytes());
+            throw StepEnded.failed(cannot + "invalid size " + ensure.getSizeBytes());
         }
         if (artifact.form() instanceof Artifact.Copied copied
                 && !ensure.getFileName().matches(copied.fileNamePattern())) {
             throw StepEnded.failed(
-                    cannot + "file name \"" + Names.printable(ensure.getFileName()) + "\"");
+                    cannot + "invalid file name \"" + Names.printable(ensure.getFileName()) + "\"");
         }
     }
 
@@ -89,14 +89,14 @@ final class ArtifactContent {
         long free = host.freeBytes(directory);
         if (free < bytes + RESERVE) {
             throw StepEnded.blocked(
-                    "cannot fetch %s %s: %d MiB are free below %s, %d are needed"
+                    "cannot fetch %s %s: %d MiB are free in %s, but %d MiB are needed"
                             .formatted(
                                     ensure.getArtifact(),
                                     ensure.getVersion(),
                                     free >> 20,
                                     directory,
                                     (bytes + RESERVE) >> 20),
-                    "make room there, or give it a larger disk");
+                    "free up space there, or add a larger disk");
         }
     }
 

@@ -52,7 +52,7 @@ final class ArtifactFetch {
                             Duration.ofSeconds(5), "cannot fetch %s: %s".formatted(what, cause));
             case FileFetch.Wrong(String actual) ->
                     throw StepEnded.failed(
-                            "cannot verify %s: its SHA-256 is %s, %s is wanted"
+                            "cannot verify %s: its SHA-256 is %s; expected %s"
                                     .formatted(what, actual, sha256));
         }
     }

@@ -81,7 +81,7 @@ final class AwaitHealthyKind implements StepKind {
                 if (now - healthySince >= stableNanos) {
                     return Optional.empty();
                 }
-                work.progress("healthy; waiting whether it stays so");
+                work.progress("healthy; checking that it stays healthy");
             } else {
                 healthy = false;
                 boolean withLogs = now - logsAt >= BETWEEN_LOGS.toNanos();
@@ -91,14 +91,14 @@ final class AwaitHealthyKind implements StepKind {
             }
             if (work.overdue()) {
                 throw StepEnded.failed(
-                        "cannot wait any longer for %s: %s after %d s"
+                        "stopped waiting for %s: %s after %d s"
                                 .formatted(
                                         profile.role(),
-                                        failing.orElse("it is not stable"),
+                                        failing.orElse("the service did not stay healthy"),
                                         work.deadline().toSeconds()),
                         log(profile, work, FAILURE_LINES));
             }
-            work.endIfCancelled(failing.orElse("it may not be stable"));
+            work.endIfCancelled(failing.orElse("the service has not been healthy for long enough"));
             work.pause(between(Duration.ofNanos(now - asked)));
         }
     }

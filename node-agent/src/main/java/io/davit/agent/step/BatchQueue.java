@@ -66,7 +66,10 @@ final class BatchQueue {
         }
         var obeyed = journal.epoch();
         if (onlyLooks(batch.getEpoch())) {
-            return refused(batch, "stale_epoch", "epoch 0 is of a controller that only looks");
+            return refused(
+                    batch,
+                    "stale_epoch",
+                    "epoch 0 belongs to a controller in read-only adopt mode");
         }
         if (obeyed.excludes(batch.getEpoch(), batch.getEpochId())) {
             return refused(batch, "other_controller", otherController(batch.getEpoch()));
@@ -75,7 +78,7 @@ final class BatchQueue {
             return refused(
                     batch,
                     "stale_epoch",
-                    "epoch %d, operation %d; this agent has obeyed epoch %d, operation %d"
+                    "the request is outdated (epoch %d, operation %d): this agent has already accepted epoch %d, operation %d"
                             .formatted(
                                     batch.getEpoch(),
                                     batch.getOperationSequence(),
@@ -86,7 +89,7 @@ final class BatchQueue {
             return refused(
                     batch,
                     "epoch_jump",
-                    "epoch %d is more than %d above %d"
+                    "the controller's epoch %d is more than %d above the agent's epoch %d"
                             .formatted(batch.getEpoch(), LARGEST_EPOCH_JUMP, obeyed.number()));
         }
         if (!broken.isEmpty()) {
@@ -96,7 +99,7 @@ final class BatchQueue {
             return refused(batch, "busy", resting);
         }
         if (waiting.size() >= MOST_BATCHES) {
-            return refused(batch, "busy", MOST_BATCHES + " batches wait already");
+            return refused(batch, "busy", MOST_BATCHES + " batches are already queued");
         }
         if (!obey(new Epoch(batch.getEpoch(), batch.getOperationSequence(), batch.getEpochId()))) {
             return refused(batch, "busy", broken);
@@ -143,10 +146,7 @@ final class BatchQueue {
     }
 
     private static String otherController(long epoch) {
-        return """
-        epoch %d was obeyed from another controller; were two started from one state? \
-        Stop one of them and restart the other\
-        """
+        return "another controller has already used epoch %d, so two controllers may be running from copies of one state; stop one of them and restart the other"
                 .formatted(epoch);
     }
 
@@ -216,15 +216,17 @@ final class BatchQueue {
 
     /** Nothing more is done until it can be written; the agent starts itself anew then. */
     synchronized void journalFailed(Exception cause) {
-        broken = "%s; the agent starts anew once it can".formatted(cause.getMessage());
+        broken =
+                "%s; the agent restarts when it can write its journal again"
+                        .formatted(cause.getMessage());
         notifyAll();
-        LOG.error("no more work is done until the journal can be written", cause);
+        LOG.error("the agent runs no more steps until it can write its journal", cause);
     }
 
     /** Nothing more is done until the agent is started again. */
     void stopForGood(String why, Throwable cause) {
-        broken = why + "; start the agent again";
-        LOG.error("no more work is done until the agent is started again: {}", why, cause);
+        broken = why + "; restart the agent";
+        LOG.error("the agent runs no more steps until it is restarted: {}", why, cause);
     }
 
     boolean isStopped() {

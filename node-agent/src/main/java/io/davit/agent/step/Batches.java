@@ -27,7 +27,8 @@ final class Batches {
         }
         if (batch.getStepsCount() == 0 || batch.getStepsCount() > MOST_STEPS) {
             return Optional.of(
-                    "%d steps, 1 to %d are allowed".formatted(batch.getStepsCount(), MOST_STEPS));
+                    "the batch has %d steps; expected 1 to %d"
+                            .formatted(batch.getStepsCount(), MOST_STEPS));
         }
         var ids = new HashSet<String>();
         for (Step step : batch.getStepsList()) {
@@ -36,10 +37,10 @@ final class Batches {
                 return wrong("step id", step.getStepId(), STEP);
             }
             if (!ids.add(step.getStepId())) {
-                return Optional.of("step " + id + " is there twice");
+                return Optional.of("step " + id + " appears twice");
             }
             if (step.getAttempt() < 1) {
-                return Optional.of("step " + id + ": attempts count from 1");
+                return Optional.of("step " + id + ": the attempt number must be at least 1");
             }
             if (step.getKindCase() == Step.KindCase.KIND_NOT_SET) {
                 return Optional.of("step " + id + " is of a kind that this agent does not know");
@@ -49,6 +50,7 @@ final class Batches {
     }
 
     private static Optional<String> wrong(String what, String is, Pattern form) {
-        return Optional.of("%s \"%s\" is not %s".formatted(what, Names.printable(is), form));
+        return Optional.of(
+                "%s \"%s\" does not match %s".formatted(what, Names.printable(is), form));
     }
 }

@@ -81,7 +81,7 @@ final class BootstrapData {
             };
         } catch (IOException e) {
             throw StepEnded.retry(
-                    Duration.ofSeconds(5), "cannot reach k3s' datastore: " + e.getMessage());
+                    Duration.ofSeconds(5), "cannot reach the K3s datastore: " + e.getMessage());
         }
     }
 
@@ -106,9 +106,10 @@ final class BootstrapData {
         if (!same) {
             drop(next);
             throw StepEnded.retry(
-                    Duration.ofSeconds(5), "k3s' bootstrap data has changed while it was copied");
+                    Duration.ofSeconds(5),
+                    "the K3s bootstrap data changed while it was being copied");
         }
-        return Optional.of("k3s' bootstrap data opens with the next token, too");
+        return Optional.of("the new token can now decrypt the K3s bootstrap data too");
     }
 
     /**
@@ -127,7 +128,7 @@ final class BootstrapData {
             Secret then = older ? password(nextToken) : now;
             byte[] sealed = seal(open(own(copies, then), then), now, random);
             datastore.create(key(now), sealed, work.left(ANSWER));
-            done.add("k3s' bootstrap data opens with its token of today");
+            done.add("the current token can decrypt the K3s bootstrap data");
         }
         var there = datastore.below(PREFIX, work.left(ANSWER));
         if (BootstrapFiles.removeOthers(open(own(there, now), now), work.system().files())) {
@@ -149,9 +150,10 @@ final class BootstrapData {
             String stage = said.replaceFirst("-[^-]*$", "");
             if (!SETTLED.contains(stage)) {
                 throw StepEnded.blocked(
-                        "k3s secrets-encrypt is under way on %s (%s)"
+                        "k3s secrets-encrypt is in progress on %s (%s)"
                                 .formatted(metadata.path("name").asString(""), stage),
-                        "bring it to its end first: k3s secrets-encrypt status, on a server");
+                        "let it finish first; run `k3s secrets-encrypt status` on a server to check"
+                                + " it");
             }
         }
     }
@@ -176,20 +178,20 @@ final class BootstrapData {
         }
         return others.isEmpty()
                 ? Optional.empty()
-                : Optional.of("k3s' bootstrap data opens with its token of today only");
+                : Optional.of("only the current token can decrypt the K3s bootstrap data now");
     }
 
     private Entry own(List<Entry> copies, Secret password) throws StepEnded {
         return find(copies, password)
                 .orElseThrow(() ->
                         StepEnded.blocked(
-                                "%s does not open k3s' bootstrap data: below %s in etcd there is %s"
+                                "%s cannot decrypt the K3s bootstrap data; under %s, etcd contains %s"
                                         .formatted(
                                                 token,
                                                 PREFIX,
                                                 copies.stream().map(Entry::key).toList()),
-                                "put the token there that the datastore was made or restored with"
-                                        + " (docs/etcd-snapshots.md)"));
+                                "put the token that the datastore was created or restored with into"
+                                        + " that file; see docs/etcd-snapshots.md"));
     }
 
     private static Optional<Entry> find(List<Entry> copies, Secret password) {
@@ -211,7 +213,7 @@ final class BootstrapData {
             return open(copy.value(), password);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw StepEnded.failed(
-                    "cannot open k3s' bootstrap data at %s, though it is that of %s: %s"
+                    "cannot decrypt the K3s bootstrap data at %s, although it belongs to %s: %s"
                             .formatted(copy.key(), token, e.getMessage()));
         }
     }
@@ -221,11 +223,11 @@ final class BootstrapData {
         String text = new String(sealed, StandardCharsets.US_ASCII);
         int colon = text.indexOf(':');
         if (colon < 0) {
-            throw new IllegalArgumentException("it is not of the form SALT:BASE64");
+            throw new IllegalArgumentException("the data does not have the form SALT:BASE64");
         }
         byte[] data = Base64.getDecoder().decode(text.substring(colon + 1));
         if (data.length < NONCE_BYTES) {
-            throw new IllegalArgumentException("it is too short");
+            throw new IllegalArgumentException("the data is too short");
         }
         return cipher(
                         Cipher.DECRYPT_MODE,
@@ -248,7 +250,7 @@ final class BootstrapData {
             return (salted + ":" + Base64.getEncoder().encodeToString(all))
                     .getBytes(StandardCharsets.US_ASCII);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("cannot seal k3s' bootstrap data", e);
+            throw new IllegalStateException("cannot encrypt the K3s bootstrap data", e);
         }
     }
 

@@ -48,7 +48,7 @@ final class BootstrapFiles {
         try {
             all = Json.read(shared);
         } catch (JacksonException e) {
-            throw new IOException("k3s' bootstrap data is no JSON", e);
+            throw new IOException("the K3s bootstrap data is not valid JSON", e);
         }
         boolean removed = false;
         for (var key : KEYS.entrySet()) {
@@ -68,7 +68,7 @@ final class BootstrapFiles {
             return Optional.ofNullable(file.path("Content").binaryValue())
                     .filter(bytes -> bytes.length > 0);
         } catch (JacksonException e) {
-            throw new IOException("k3s' bootstrap data is not what it should be", e);
+            throw new IOException("the K3s bootstrap data has an unexpected structure", e);
         }
     }
 }

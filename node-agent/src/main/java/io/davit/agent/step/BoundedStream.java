@@ -30,7 +30,7 @@ public final class BoundedStream extends InputStream {
         int n = in.read(buffer, offset, length);
         left -= Math.max(n, 0);
         if (left < 0) {
-            throw new IOException("it unpacks to more than " + longest + " bytes");
+            throw new IOException("the archive unpacks to more than " + longest + " bytes");
         }
         return n;
     }

@@ -44,9 +44,9 @@ final class CheckJob {
         while (!hasSucceeded(job)) {
             if (work.overdue()) {
                 throw failed(
-                        job, "has not ended within %d s".formatted(work.deadline().toSeconds()));
+                        job, "did not finish within %d s".formatted(work.deadline().toSeconds()));
             }
-            String running = "Job %s/%s runs".formatted(namespace, job);
+            String running = "Job %s/%s is running".formatted(namespace, job);
             try {
                 work.endIfCancelled(running);
             } catch (StepEnded cancelled) {
@@ -64,8 +64,9 @@ final class CheckJob {
         Answer answer = api.send(Request.get(path("cronjobs/" + cronJob)));
         if (answer.status() == 404) {
             throw StepEnded.blocked(
-                    "cannot run the check: there is no CronJob %s/%s".formatted(namespace, cronJob),
-                    "create it, or take it out of upgrade.checks; then apply again");
+                    "cannot run the check: CronJob %s/%s does not exist"
+                            .formatted(namespace, cronJob),
+                    "create the CronJob, or remove it from upgrade.checks; then apply again");
         }
         ApiCalls.need(answer, "read CronJob " + cronJob);
         return ApiCalls.json(answer).at("/spec/jobTemplate");
@@ -84,7 +85,7 @@ final class CheckJob {
         // with a shorter one it might be gone before anybody has seen how it ended
         spec.put("ttlSecondsAfterFinished", KEPT.toSeconds());
         Answer answer = api.send(new Request("POST", path("jobs"), KubeApi.JSON, Json.write(job)));
-        ApiCalls.need(answer, "make a Job of CronJob " + cronJob);
+        ApiCalls.need(answer, "create a Job from CronJob " + cronJob);
         return ApiCalls.json(answer).at("/metadata/name").asString("");
     }
 
@@ -113,7 +114,7 @@ final class CheckJob {
     private StepEnded failed(String job, String how) {
         return StepEnded.blocked(
                 "the check of CronJob %s/%s %s".formatted(namespace, cronJob, how),
-                "kubectl -n %s describe job/%s and its Pods' logs say why; mend that, then resume the operation"
+                "run `kubectl -n %s describe job/%s` and read the logs of its Pods; fix the cause, then resume the operation"
                         .formatted(namespace, job));
     }
 

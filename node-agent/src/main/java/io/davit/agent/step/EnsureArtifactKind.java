@@ -44,9 +44,9 @@ final class EnsureArtifactKind implements StepKind {
         for (String path : claims(ensure, artifact)) {
             if (Obstacles.file(path, host).isPresent()) {
                 throw StepEnded.blocked(
-                        "cannot place %s: not ours: path %s exists and was not made by Davit"
+                        "cannot install %s: path %s exists and was not made by Davit"
                                 .formatted(ensure.getArtifact(), path),
-                        "look at it, then move it away or remove it");
+                        "check the file, then move or delete it");
             }
         }
         boolean there = host.status(PlacedArtifact.directory(ensure.getSha256())).isPresent();
@@ -58,8 +58,7 @@ final class EnsureArtifactKind implements StepKind {
         }
         String change =
                 there
-                        ? "would put %s %s in place"
-                                .formatted(ensure.getArtifact(), ensure.getVersion())
+                        ? "would install %s %s".formatted(ensure.getArtifact(), ensure.getVersion())
                         : "would fetch %s %s (%d bytes)"
                                 .formatted(
                                         ensure.getArtifact(),
@@ -107,7 +106,7 @@ final class EnsureArtifactKind implements StepKind {
         place(ensure, artifact, directory, profile, work);
         remember(ensure, artifact, directory, work);
         ArtifactContent.forgetOld(work);
-        return Optional.of("placed %s %s".formatted(ensure.getArtifact(), ensure.getVersion()));
+        return Optional.of("installed %s %s".formatted(ensure.getArtifact(), ensure.getVersion()));
     }
 
     private static void place(

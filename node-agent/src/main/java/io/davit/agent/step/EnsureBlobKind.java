@@ -26,7 +26,7 @@ final class EnsureBlobKind implements StepKind {
                 yield host.status(directory + "/member").isPresent()
                         ? new Comparison.Same()
                         : Comparison.Different.of(
-                                "would make %s of snapshot %s (%d bytes)"
+                                "would create %s from snapshot %s (%d bytes)"
                                         .formatted(
                                                 directory, wanted.getName(), wanted.getSizeBytes()),
                                 List.of());
@@ -42,7 +42,7 @@ final class EnsureBlobKind implements StepKind {
                         : Optional.of("its SHA-256 or its size is missing");
         if (problem.isPresent()) {
             throw StepEnded.failed(
-                    "cannot make anything of %s %s: %s"
+                    "cannot restore %s %s: %s"
                             .formatted(
                                     blob.name(), wanted.getName(), Names.printable(problem.get())));
         }

@@ -50,9 +50,9 @@ final class EnsureCertificateKind implements StepKind {
         for (String path : List.of(slot.certificatePath(), slot.keyPath())) {
             if (Obstacles.file(path, host).isPresent()) {
                 throw StepEnded.blocked(
-                        "cannot make certificate %s: not ours: path %s exists and was not made by Davit"
+                        "cannot create certificate %s: path %s exists and was not made by Davit"
                                 .formatted(slot.name(), path),
-                        "look at it, then move it away or remove it");
+                        "check the file, then move or delete it");
             }
         }
         Optional<CertificateState> installed = host.certificate(slot);
@@ -64,9 +64,9 @@ final class EnsureCertificateKind implements StepKind {
             return different(
                     slot,
                     profile,
-                    difference.orElse("its key does not match, or its modes differ"));
+                    difference.orElse("its key does not match, or its file permissions differ"));
         }
-        return different(slot, profile, "there is none");
+        return different(slot, profile, "it does not exist yet");
     }
 
     private static Comparison different(CertificateSlot slot, Profile profile, String why) {
@@ -80,10 +80,10 @@ final class EnsureCertificateKind implements StepKind {
                                         profile.role(),
                                         List.of(slot.certificatePath(), slot.keyPath()))));
         return Comparison.Different.of(
-                        "would make a new key and certificate %s: %s"
+                        "would create a new key and certificate %s: %s"
                                 .formatted(slot.certificatePath(), why),
                         effects)
-                .deferring("what the controller signs");
+                .deferring("the certificate that the controller signs");
     }
 
     private static Effect placed(String path, int mode, String owner, String group) {
@@ -95,7 +95,7 @@ final class EnsureCertificateKind implements StepKind {
         return profile.certificate(ensure.getSlot())
                 .orElseThrow(() ->
                         StepEnded.refused(
-                                "cannot make certificate \"%s\": role %s has no such slot"
+                                "cannot create certificate \"%s\": role %s has no such certificate"
                                         .formatted(
                                                 Names.printable(ensure.getSlot()),
                                                 profile.role())));
@@ -107,11 +107,11 @@ final class EnsureCertificateKind implements StepKind {
         Instant notAfter = Instant.ofEpochMilli(actual.getNotAfterMs());
         var least = wanted.getMinRemaining();
         if (!actual.getIssuerSha256().equals(wanted.getIssuerSha256())) {
-            return Optional.of("its issuer is another one");
+            return Optional.of("it was issued by a different CA");
         }
         if (!actual.getCommonName().equals(wanted.getCommonName())) {
             return Optional.of(
-                    "its name is \"%s\", \"%s\" is wanted"
+                    "its common name is \"%s\"; expected \"%s\""
                             .formatted(
                                     Names.printable(actual.getCommonName()),
                                     Names.printable(wanted.getCommonName())));
@@ -119,14 +119,14 @@ final class EnsureCertificateKind implements StepKind {
         if (!set(actual.getDnsNamesList()).equals(set(wanted.getDnsNamesList()))
                 || !addresses(actual.getIpAddressesList())
                         .equals(addresses(wanted.getIpAddressesList()))) {
-            return Optional.of("its DNS names or addresses are others");
+            return Optional.of("its DNS names or IP addresses differ");
         }
         if (!set(actual.getExtendedKeyUsagesList())
                 .equals(set(wanted.getExtendedKeyUsagesList()))) {
-            return Optional.of("it is for other uses");
+            return Optional.of("its key usage differs");
         }
         if (notAfter.isBefore(now.plusSeconds(least.getSeconds()))) {
-            return Optional.of("it ends at " + notAfter);
+            return Optional.of("it expires at " + notAfter);
         }
         return Optional.empty();
     }
@@ -164,7 +164,7 @@ final class EnsureCertificateKind implements StepKind {
                 slot.certificateMode(),
                 "root",
                 "root");
-        return Optional.of("made key and certificate " + slot.certificatePath());
+        return Optional.of("created key and certificate " + slot.certificatePath());
     }
 
     private static String request(KeyPair pair, CertificateSlot slot, StepContext work)
@@ -200,7 +200,7 @@ final class EnsureCertificateKind implements StepKind {
         try {
             List<X509Certificate> certificates = Pem.certificates(chain);
             if (!certificates.getFirst().getPublicKey().equals(pair.getPublic())) {
-                throw new IllegalArgumentException("it is for another key");
+                throw new IllegalArgumentException("the certificate is for a different key");
             }
             var difference =
                     difference(

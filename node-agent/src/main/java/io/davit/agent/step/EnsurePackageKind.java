@@ -87,7 +87,7 @@ final class EnsurePackageKind implements StepKind {
     private static OsPackage osPackage(EnsurePackage ensure, Profile profile) throws StepEnded {
         if (!VERSION.matcher(ensure.getVersion()).matches()) {
             throw StepEnded.failed(
-                    "cannot install package: version \"%s\""
+                    "cannot install the package: invalid version \"%s\""
                             .formatted(Names.printable(ensure.getVersion())));
         }
         return profile.osPackage(ensure.getPackage())
@@ -143,7 +143,6 @@ final class EnsurePackageKind implements StepKind {
                         .formatted(
                                 wanted.name(),
                                 InstalledPackages.version(wanted.name(), processes),
-                                unread.map(it -> ", passing over a source of apt: " + it)
-                                        .orElse("")));
+                                unread.map(it -> ", skipping an apt source: " + it).orElse("")));
     }
 }

@@ -65,12 +65,13 @@ final class EnsureServiceKind implements StepKind {
     private static Unit unit(EnsureService ensure, Profile profile) throws StepEnded {
         if (ensure.getDesired() != DesiredState.DESIRED_STATE_RUNNING
                 && ensure.getDesired() != DesiredState.DESIRED_STATE_STOPPED) {
-            throw StepEnded.failed("cannot keep a service: no desired state was sent");
+            throw StepEnded.failed(
+                    "cannot manage the service: the controller sent no desired state");
         }
         return profile.unit(ensure.getUnit())
                 .orElseThrow(() ->
                         StepEnded.refused(
-                                "cannot keep \"%s\": role %s has no such unit"
+                                "cannot manage \"%s\": role %s has no such unit"
                                         .formatted(
                                                 Names.printable(ensure.getUnit()),
                                                 profile.role())));
@@ -99,7 +100,7 @@ final class EnsureServiceKind implements StepKind {
             differences.add("write " + unit.path());
         }
         if (differences.isEmpty() && !parametersAre(ensure, unit, host)) {
-            differences.add("note its parameters");
+            differences.add("record the unit's parameters");
         }
         if (!status.enabled()) {
             differences.add("enable " + unit.name());
@@ -163,7 +164,7 @@ final class EnsureServiceKind implements StepKind {
         var obstacle = file.isPresent() ? file : Obstacles.unit(unit, host);
         if (obstacle.isPresent()) {
             throw StepEnded.blocked(
-                    "cannot keep %s: not ours: %s".formatted(unit.name(), obstacle.get().getWhy()),
+                    "cannot manage %s: %s".formatted(unit.name(), obstacle.get().getWhy()),
                     obstacle.get().getRemedy());
         }
     }
@@ -183,13 +184,14 @@ final class EnsureServiceKind implements StepKind {
         if (!UnitInputs.complete(unit, inputs)) {
             throw StepEnded.retry(
                     Duration.ofSeconds(5),
-                    "cannot compare inputs of %s: the inventory key is not known yet"
+                    "cannot compare the configuration of %s: the controller has not sent the key for secret digests yet"
                             .formatted(unit.name()));
         }
         for (Map.Entry<String, String> input : inputs.entrySet()) {
             if (input.getValue().equals(UnitInputs.ABSENT) && !profile.optional(input.getKey())) {
                 throw StepEnded.failed(
-                        "cannot start %s: %s is not there".formatted(unit.name(), input.getKey()));
+                        "cannot start %s: %s does not exist"
+                                .formatted(unit.name(), input.getKey()));
             }
         }
         return inputs;
@@ -278,7 +280,7 @@ final class EnsureServiceKind implements StepKind {
         unplanned.removeAll(ensure.getRestartBecauseList());
         if (!unplanned.isEmpty()) {
             throw StepEnded.stale(
-                    "%s would be restarted for %s, which the plan did not know"
+                    "%s would be restarted for %s, which was not in the plan"
                             .formatted(unit.name(), String.join(", ", unplanned)));
         }
     }
@@ -321,6 +323,7 @@ final class EnsureServiceKind implements StepKind {
             service.reload(inputs);
             done.add("reloaded " + unit.name());
         }
-        return Optional.of(done.isEmpty() ? "noted its parameters" : String.join(", ", done));
+        return Optional.of(
+                done.isEmpty() ? "recorded the unit's parameters" : String.join(", ", done));
     }
 }

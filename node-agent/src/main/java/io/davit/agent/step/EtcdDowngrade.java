@@ -67,11 +67,11 @@ final class EtcdDowngrade {
                     member.storage().isEmpty() ? Etcd.minor(member.version()) : member.storage();
             if (!form.equals(minor)) {
                 throw new IOException(
-                        "the data of member %s still have the form of %s"
+                        "the data of member %s is still in the format of %s"
                                 .formatted(member.memberId(), form));
             }
         }
-        return "the data of all members have the form of " + minor;
+        return "the data of all members is in the format of " + minor;
     }
 
     private List<Etcd.Status> statuses() throws IOException, InterruptedException {
@@ -83,7 +83,7 @@ final class EtcdDowngrade {
             try {
                 all.add(etcd.status(member.clientUrl(), ANSWER));
             } catch (IOException e) {
-                throw new IOException(member.peerUrl() + " does not answer: " + e.getMessage(), e);
+                throw new IOException(member.peerUrl() + " does not respond: " + e.getMessage(), e);
             }
         }
         return all;

@@ -45,7 +45,7 @@ final class EtcdGuard {
             case QuorumGuard.Refused refused ->
                     throw StepEnded.blocked(
                             "cannot %s %s: %s".formatted(doing, unit.name(), refused.why()),
-                            "bring the other members up first");
+                            "start the other etcd members first");
         }
     }
 
@@ -55,11 +55,12 @@ final class EtcdGuard {
             return QuorumGuard.mayTouch(action, reading.ownId(), reading.members(), false);
         } catch (IOException e) {
             if (etcd.isLearner(DEADLINE)) {
-                return new QuorumGuard.Allowed("it is a learner, and has no vote");
+                return new QuorumGuard.Allowed("the member is a learner and has no vote");
             }
             return etcd.servesHere(DEADLINE)
-                    ? new QuorumGuard.Refused("the members cannot be read (" + e.getMessage() + ")")
-                    : new QuorumGuard.Allowed("it serves nothing now");
+                    ? new QuorumGuard.Refused(
+                            "the member list cannot be read (" + e.getMessage() + ")")
+                    : new QuorumGuard.Allowed("the member is already down");
         }
     }
 }

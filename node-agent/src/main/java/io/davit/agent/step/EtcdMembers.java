@@ -55,9 +55,9 @@ final class EtcdMembers {
     Optional<String> run(Task task) throws StepEnded, IOException, InterruptedException {
         String own = etcd.ownEndpoint();
         return switch (task) {
-            case ADD -> patiently("add it", () -> add(own));
+            case ADD -> patiently("add the etcd member", () -> add(own));
             case PROMOTE -> promote(own);
-            case REMOVE -> patiently("remove it", () -> remove(own));
+            case REMOVE -> patiently("remove the etcd member", () -> remove(own));
             case ENABLE_DOWNGRADE ->
                     patiently(
                             "prepare etcd for " + to,
@@ -125,7 +125,7 @@ final class EtcdMembers {
                 throw StepEnded.blocked(
                         "etcd has a member that Davit does not know: %s, %s"
                                 .formatted(member.id(), member.peerUrl()),
-                        "if nobody needs it, etcdctl member remove %s; then apply again"
+                        "if the member is not needed, run `etcdctl member remove %s`; then apply again"
                                 .formatted(member.id()));
             }
         }
@@ -133,16 +133,16 @@ final class EtcdMembers {
         missing.removeAll(there);
         if (!missing.isEmpty()) {
             throw StepEnded.blocked(
-                    "etcd has no member %s any more".formatted(String.join(", ", missing)),
-                    "take the role etcd from that host in the file, and apply; then it may have it"
-                            + " again");
+                    "%s is no longer an etcd member".formatted(String.join(", ", missing)),
+                    "remove the role etcd from that host in the spec and apply; you can then add"
+                            + " the role again");
         }
     }
 
     private Optional<String> promote(String own) throws StepEnded, InterruptedException {
         long startsBy = work.system().clock().nanoTime() + START.toNanos();
         return patiently(
-                "give it its vote",
+                "promote the learner",
                 () -> {
                     var learner = find(etcd.members(own, ANSWER)).orElseThrow(this::isNoMember);
                     if (!learner.learner()) {
@@ -150,14 +150,14 @@ final class EtcdMembers {
                     }
                     if (learner.name().isEmpty()) {
                         needInTime(startsBy);
-                        throw new IOException("it has not started yet");
+                        throw new IOException("the learner has not started yet");
                     }
                     try {
                         etcdctl.promote(own, ANSWER, learner.id());
                     } catch (IOException e) {
                         throw new IOException(progress(own, learner, e), e);
                     }
-                    return Optional.of(peerUrl + " has caught up and has a vote");
+                    return Optional.of(peerUrl + " has caught up and is now a voting member");
                 });
     }
 
@@ -168,8 +168,9 @@ final class EtcdMembers {
     private void needInTime(long end) throws StepEnded {
         if (work.system().clock().nanoTime() >= end) {
             throw StepEnded.blocked(
-                    "its etcd has not joined within %d s".formatted(START.toSeconds()),
-                    "see journalctl -u etcd there: does it reach port 2380 of the other members?");
+                    "the new etcd member did not join within %d s".formatted(START.toSeconds()),
+                    "run `davit logs HOST etcd`, and check that the host can reach port 2380 of the"
+                            + " other members");
         }
     }
 
@@ -180,7 +181,7 @@ final class EtcdMembers {
             long has = etcd.status(learner.clientUrl(), ANSWER).raftIndex();
             long all = etcd.status(own, ANSWER).raftIndex();
             return has < all
-                    ? "it catches up: entry %d of %d".formatted(has, all)
+                    ? "the learner is catching up: entry %d of %d".formatted(has, all)
                     : String.valueOf(refusal.getMessage());
         } catch (IOException e) {
             return String.valueOf(refusal.getMessage());
@@ -199,7 +200,7 @@ final class EtcdMembers {
         if (!(verdict instanceof QuorumGuard.Allowed)) {
             throw StepEnded.blocked(
                     "cannot remove %s from etcd: %s".formatted(peerUrl, verdict.why()),
-                    "bring the other members up first");
+                    "start the other etcd members first");
         }
         if (etcd.status(own, ANSWER).leaderId().equals(id)) {
             // only the leader itself hands the lead over

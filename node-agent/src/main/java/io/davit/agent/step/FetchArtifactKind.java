@@ -44,7 +44,7 @@ final class FetchArtifactKind implements StepKind {
             content.needRoom(fetch, host);
         }
         return Comparison.Different.of(
-                "would fetch %s %s (%d bytes), and leave what is in place"
+                "would download %s %s (%d bytes) without installing it"
                         .formatted(fetch.getArtifact(), fetch.getVersion(), fetch.getSizeBytes()),
                 List.of(
                         new Effect.DirectoryMade(directory, 0755, "root", "root"),
@@ -66,7 +66,7 @@ final class FetchArtifactKind implements StepKind {
                         Ledger.fetched(artifact.name()), ArtifactContent.entry(fetch, files, "")));
         ArtifactContent.forgetOld(work);
         return Optional.of(
-                "fetched %s %s, not in place yet"
+                "downloaded %s %s; not installed yet"
                         .formatted(fetch.getArtifact(), fetch.getVersion()));
     }
 }

@@ -79,7 +79,7 @@ public final class FileFetch {
                 return new Overdue(got(part));
             }
             long before = have(part);
-            String cause = "the controller sent less than the whole file";
+            String cause = "the controller sent an incomplete file";
             try (InputStream in = source.open(sha256, before)) {
                 append(in, part);
             } catch (IOException e) {
@@ -93,7 +93,7 @@ public final class FileFetch {
                 patience.pause(BETWEEN);
             }
         }
-        patience.progress("verifying what was fetched");
+        patience.progress("verifying the download");
         String actual = FileDigest.of(part);
         if (!actual.equals(sha256)) {
             Files.delete(part);

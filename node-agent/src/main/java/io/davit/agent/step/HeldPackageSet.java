@@ -50,31 +50,31 @@ final class HeldPackageSet {
     }
 
     private String name() {
-        return "the packages held for " + set.getRelease();
+        return "the controller's OS packages for " + set.getRelease();
     }
 
     /** Refuses what is not for this host. */
     void judge(ReadOnlyHost host) throws StepEnded, IOException {
-        String cannot = "cannot use held packages: ";
+        String cannot = "cannot use the controller's OS packages: ";
         String system = SupportedSystems.name(host);
         if (!SHA256.matcher(set.getSha256()).matches()) {
             throw StepEnded.failed(
-                    "%stheir SHA-256 is \"%s\", not 64 lower-case hex digits"
+                    "%sinvalid SHA-256 \"%s\"; expected 64 lower-case hex digits"
                             .formatted(cannot, Names.printable(set.getSha256())));
         }
         if (set.getSizeBytes() <= 0 || set.getSizeBytes() > LONGEST) {
             throw StepEnded.failed(
-                    "%stheir size is %d bytes, not 1 to %d"
+                    "%sinvalid size of %d bytes; expected 1 to %d"
                             .formatted(cannot, set.getSizeBytes(), LONGEST));
         }
         if (!VERSION.matcher(set.getOffered()).matches()) {
             throw StepEnded.failed(
-                    "%sthey offer \"%s\", not a version such as 2.6.12-1"
+                    "%sinvalid version \"%s\"; expected a version such as 2.6.12-1"
                             .formatted(cannot, Names.printable(set.getOffered())));
         }
         if (!set.getRelease().equals(system) || !set.getArch().equals(arch)) {
             throw StepEnded.failed(
-                    "%sthey are for %s %s, this host is %s %s"
+                    "%sthe packages are for %s %s, but this host runs %s %s"
                             .formatted(
                                     cannot,
                                     Names.printable(set.getRelease()),
@@ -93,9 +93,9 @@ final class HeldPackageSet {
         long needed = 2 * set.getSizeBytes() + RESERVE;
         if (free < needed) {
             throw StepEnded.blocked(
-                    "cannot fetch %s: %d MiB are free below %s, %d are needed"
+                    "cannot fetch %s: %d MiB are free in %s, but %d MiB are needed"
                             .formatted(name(), free >> 20, DIRECTORY, needed >> 20),
-                    "make room there, or give it a larger disk");
+                    "free up space there, or add a larger disk");
         }
         return "from %s (would fetch %d bytes)".formatted(name(), set.getSizeBytes());
     }
@@ -142,7 +142,8 @@ final class HeldPackageSet {
             for (var entry = tar.next(); entry.isPresent(); entry = tar.next()) {
                 String name = entry.get().name();
                 if (!MEMBER.matcher(name).matches()) {
-                    throw new IOException("it has an entry with the name " + Names.printable(name));
+                    throw new IOException(
+                            "the archive has an unexpected entry " + Names.printable(name));
                 }
                 Path file = into.resolve(name);
                 try (var out =

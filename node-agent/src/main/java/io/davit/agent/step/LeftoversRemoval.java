@@ -63,9 +63,9 @@ final class LeftoversRemoval {
     }
 
     void clear() throws StepEnded, IOException, InterruptedException {
-        work.progress("ending what its pods run");
+        work.progress("stopping the containers of Pods");
         endProcesses();
-        work.progress("unmounting what its pods had");
+        work.progress("unmounting the volumes of Pods");
         unmount();
         removeInterfaces();
         for (String family : List.of("iptables", "ip6tables")) {
@@ -90,7 +90,7 @@ final class LeftoversRemoval {
 
     private void endProcesses() throws StepEnded, IOException, InterruptedException {
         var processes = new CgroupProcesses(work.host());
-        String cause = "they survive SIGKILL";
+        String cause = "they are still running after SIGKILL";
         for (int round = 0; round < ROUNDS; round++) {
             var pids = processes.in(leftovers.cgroups());
             if (pids.isEmpty()) {
@@ -99,12 +99,12 @@ final class LeftoversRemoval {
             var argv = new ArrayList<>(List.of("kill", "-KILL", "--"));
             argv.addAll(pids);
             Finished killed = work.outside("kill", argv); // also fails if a process has just exited
-            cause = killed.ok() ? "they survive SIGKILL" : killed.cause();
+            cause = killed.ok() ? "they are still running after SIGKILL" : killed.cause();
             work.pause(POLL);
         }
         throw StepEnded.retry(
                 Duration.ofSeconds(10),
-                "cannot remove role %s: processes in %s do not end: %s"
+                "cannot remove role %s: the processes in %s do not exit: %s"
                         .formatted(
                                 work.step().getRole(),
                                 String.join(", ", leftovers.cgroups()),
@@ -183,7 +183,7 @@ final class LeftoversRemoval {
         if (!left.isEmpty()) {
             throw StepEnded.retry(
                     Duration.ofSeconds(10),
-                    "cannot remove role %s: %s%s is there again"
+                    "cannot remove role %s: %s%s reappeared after it was deleted"
                             .formatted(work.step().getRole(), what, left.getFirst()));
         }
     }
@@ -216,7 +216,7 @@ final class LeftoversRemoval {
     /** "table ip kube-proxy", …; none where the kernel knows no nftables. */
     private List<String> tables(String nft) throws StepEnded, IOException, InterruptedException {
         var listed =
-                work.patiently("read the tables of nft", "nft", List.of(nft, "list", "tables"));
+                work.patiently("list the nftables tables", "nft", List.of(nft, "list", "tables"));
         return (listed.ok() ? listed.stdout() : "")
                 .lines()
                 .filter(line -> TABLE.matcher(line).matches())

@@ -47,9 +47,9 @@ final class MountPoints {
             for (String directory : directories) {
                 if (mount.startsWith(directory + "/") && !except.test(mount)) {
                     throw StepEnded.blocked(
-                            "cannot remove role %s: %s is a mount point below %s"
+                            "cannot remove role %s: %s is a mount point inside %s"
                                     .formatted(work.step().getRole(), mount, directory),
-                            "unmount it, then go on");
+                            "unmount it, then apply again");
                 }
             }
         }

@@ -101,7 +101,8 @@ final class NodeActions {
 
     private StepEnded changesTooOften() {
         return StepEnded.retry(
-                Duration.ofSeconds(5), "cannot change node " + name + ": it changes meanwhile");
+                Duration.ofSeconds(5),
+                "cannot update node " + name + ": another client keeps changing it");
     }
 
     private static LabelsAndTaints parsed(String text) throws StepEnded {
@@ -117,7 +118,8 @@ final class NodeActions {
         for (int i = 0; i < CONFLICTS; i++) {
             var node = node();
             if (node.isEmpty()) {
-                throw StepEnded.retry(Duration.ofSeconds(5), "there is no node " + name + " yet");
+                throw StepEnded.retry(
+                        Duration.ofSeconds(5), "node " + name + " does not exist yet");
             }
             if (KubeNode.keeps(node.get(), wanted)) {
                 return Optional.empty();
@@ -201,7 +203,7 @@ final class NodeActions {
         if (answer.status() == 409) {
             return false;
         }
-        ApiCalls.need(answer, "change node " + name);
+        ApiCalls.need(answer, "update node " + name);
         return true;
     }
 
@@ -237,7 +239,7 @@ final class NodeActions {
     private void awaitGone() throws StepEnded, IOException, InterruptedException {
         for (var node = node(); node.isPresent(); node = node()) {
             String why =
-                    "node %s is deleted, and kept by its finalizers %s"
+                    "node %s is being deleted, but its finalizers %s have not finished"
                             .formatted(
                                     name,
                                     Names.printable(
@@ -246,7 +248,7 @@ final class NodeActions {
             if (work.overdue()) {
                 throw StepEnded.blocked(
                         why,
-                        "mend whose they are, or take them out (kubectl edit node %s); then apply again"
+                        "fix the controller that owns these finalizers, or remove them with `kubectl edit node %s`; then apply again"
                                 .formatted(name));
             }
             work.progress(why);
@@ -281,13 +283,13 @@ final class NodeActions {
         JsonNode node = ApiCalls.json(answer);
         String there = node.path("metadata").path("uid").asString("");
         if (!uid.isEmpty() && !there.equals(uid)) {
-            throw another("it has uid " + there + ", the plan was for " + uid);
+            throw another("its UID is " + there + ", but the plan was made for " + uid);
         }
         return Optional.of(node);
     }
 
     private StepEnded another(String why) {
-        return StepEnded.stale("node " + name + " is another one now: " + why);
+        return StepEnded.stale("node " + name + " was re-created: " + why);
     }
 
     private String path() {

@@ -95,7 +95,7 @@ final class NodeDrain {
             }
             if (rules.skips() && (late || going.isEmpty())) {
                 return Optional.of(
-                        "drained %s: %d Pods moved, %d stay: %s"
+                        "drained %s: %d Pods evicted, %d remain: %s"
                                 .formatted(name, moved, left.size(), few(left)));
             }
             if (work.overdue() || rules.stops() && late) {
@@ -106,7 +106,7 @@ final class NodeDrain {
                                         (rules.stops() ? rules.timeout() : work.deadline())
                                                 .toSeconds(),
                                         why(left)),
-                        "free what holds them, then apply again; or delete them with"
+                        "resolve what blocks these Pods and apply again, or delete them with"
                                 + " --force-drain");
             }
             api.await(delay, why(left));
@@ -117,13 +117,15 @@ final class NodeDrain {
         String more =
                 unended == 0
                         ? ""
-                        : "; %d are still ending and end with its role, since %s"
+                        : "; %d are still terminating and will be killed when K3s is removed, because %s"
                                 .formatted(
                                         unended,
-                                        silent ? "its kubelet is silent" : "their time is over");
+                                        silent
+                                                ? "the kubelet does not respond"
+                                                : "their grace period is over");
         return moved == 0 && unended == 0
                 ? Optional.empty()
-                : Optional.of("drained %s: %d Pods moved%s".formatted(name, moved, more));
+                : Optional.of("drained %s: %d Pods evicted%s".formatted(name, moved, more));
     }
 
     /** Its kubelet has said nothing to any server for a while. */
@@ -149,9 +151,9 @@ final class NodeDrain {
         var without = pods.stream().filter(pod -> !pod.owned() && !pod.ending()).toList();
         if (rules.stops() && !without.isEmpty()) {
             throw StepEnded.blocked(
-                    "cannot drain %s: nobody would start %s anew, since no controller owns them"
+                    "cannot drain %s: no controller manages %s, so nothing would re-create them"
                             .formatted(name, few(without)),
-                    "delete them yourself, or accept it with --force-drain");
+                    "delete these Pods yourself, or allow their deletion with --force-drain");
         }
     }
 
@@ -209,23 +211,23 @@ final class NodeDrain {
         int wanted = status.path("desiredHealthy").asInt(0);
         if (pods > 0 && wanted >= pods) {
             throw StepEnded.blocked(
-                    "cannot drain %s: PodDisruptionBudget %s/%s never lets %s go, since it wants %d"
+                    "cannot drain %s: PodDisruptionBudget %s/%s can never allow the eviction of %s, because it requires %d"
                                     .formatted(name, pod.namespace(), budget, pod.name(), wanted)
                             + " of %d Pods".formatted(pods),
-                    "run one more replica or change the budget, then apply again; or delete the Pod"
-                            + " with --force-drain");
+                    "add a replica or change the budget, then apply again; or delete the Pod with"
+                            + " --force-drain");
         }
     }
 
     private String why(List<NodePod> left) {
         String held =
                 refused.isEmpty()
-                        ? "they are ending"
+                        ? "they are terminating"
                         : String.join(
                                 ", ",
                                 refused.entrySet().stream()
                                         .limit(5)
-                                        .map(e -> e.getKey() + " is held by " + e.getValue())
+                                        .map(e -> e.getKey() + " is blocked by " + e.getValue())
                                         .toList());
         return "%d Pods are left, %s: %s%s"
                 .formatted(left.size(), few(left), held, refused.size() > 5 ? " …" : "");

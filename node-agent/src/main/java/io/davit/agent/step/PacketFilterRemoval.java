@@ -48,14 +48,14 @@ final class PacketFilterRemoval {
             }
             filter(family, saved, kept);
             work.mustDo(
-                    "remove the rules of its pods from " + family,
+                    "remove the Pod network rules from " + family,
                     family + "-restore",
                     List.of(directory + "/" + family + "-restore", kept.toString()));
             var left = saveAndFindMarked(directory, family, saved);
             if (left.isPresent()) {
                 throw StepEnded.retry(
                         Duration.ofSeconds(10),
-                        "cannot remove role %s: %s rule %s is there again"
+                        "cannot remove role %s: %s rule %s reappeared after it was deleted"
                                 .formatted(
                                         work.step().getRole(),
                                         family,

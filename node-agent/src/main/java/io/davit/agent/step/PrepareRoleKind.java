@@ -9,7 +9,6 @@ import io.davit.agent.profile.Directory;
 import io.davit.agent.profile.Profile;
 import io.davit.agent.profile.SystemUser;
 import io.davit.proto.agent.v1.Obstacle;
-import io.davit.proto.agent.v1.ObstacleKind;
 import io.davit.proto.agent.v1.Step;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -53,18 +52,13 @@ final class PrepareRoleKind implements StepKind {
         effects.add(
                 new Effect.LedgerChanged(
                         ledger -> ledger.withPaths(profile.role(), paths(missing))));
-        return Comparison.Different.of("would make " + String.join(", ", missing.names()), effects);
+        return Comparison.Different.of(
+                "would set up " + String.join(", ", missing.names()), effects);
     }
 
     private static StepEnded inTheWay(Profile profile, Obstacle obstacle) {
         return StepEnded.blocked(
-                "cannot prepare %s: %s%s"
-                        .formatted(
-                                profile.role(),
-                                obstacle.getKind() == ObstacleKind.OBSTACLE_KIND_NOT_OURS
-                                        ? "not ours: "
-                                        : "",
-                                obstacle.getWhy()),
+                "cannot prepare %s: %s".formatted(profile.role(), obstacle.getWhy()),
                 obstacle.getRemedy());
     }
 
@@ -98,7 +92,7 @@ final class PrepareRoleKind implements StepKind {
                                 directory.group());
             }
         }
-        return Optional.of("made " + String.join(", ", missing.names()));
+        return Optional.of("set up " + String.join(", ", missing.names()));
     }
 
     /** A data directory in use keeps the mode that its service gave it. */
@@ -126,6 +120,6 @@ final class PrepareRoleKind implements StepKind {
             argv.add("--user-group");
         }
         argv.addAll(List.of("--", user.name()));
-        work.mustDo("make user " + user.name(), "useradd-" + user.name(), argv);
+        work.mustDo("create user " + user.name(), "useradd-" + user.name(), argv);
     }
 }

@@ -40,7 +40,7 @@ final class ProgressReport implements StepContext.Progress {
         return switch (outcome.getKindCase()) {
             case UNCHANGED -> "unchanged";
             case CHANGED -> outcome.getChanged().getWhat();
-            case RETRY -> "to be retried: " + outcome.getRetry().getWhy();
+            case RETRY -> "will retry: " + outcome.getRetry().getWhy();
             case BLOCKED -> "blocked: " + outcome.getBlocked().getWhy();
             case FAILED -> "failed: " + outcome.getFailed().getWhy();
             case KIND_NOT_SET -> "nothing";

@@ -45,11 +45,12 @@ final class RebootKind implements StepKind {
         String ending = step.getReboot().getBootId();
         if (!ID.matcher(ending).matches()) {
             throw StepEnded.failed(
-                    "cannot reboot: \"%s\" is no id of a boot".formatted(Names.printable(ending)));
+                    "cannot reboot: \"%s\" is not a valid boot ID"
+                            .formatted(Names.printable(ending)));
         }
         String now = new String(host.read(BOOT_ID, 64), StandardCharsets.US_ASCII).strip();
         return now.equals(ending)
-                ? Comparison.Different.of("would boot anew", List.of()).restarting(true)
+                ? Comparison.Different.of("would reboot", List.of()).restarting(true)
                 : new Comparison.Same();
     }
 
@@ -66,7 +67,7 @@ final class RebootKind implements StepKind {
             }
         }
         var asked = work.outside("", List.of("systemctl", "reboot"));
-        work.progress("the host shuts down");
+        work.progress("the host is shutting down");
         for (int i = 0; !work.overdue(); i++) {
             if (!asked.ok() && i == SECONDS_OF_DOUBT) {
                 throw StepEnded.failed("cannot reboot: " + asked.cause());
@@ -74,8 +75,8 @@ final class RebootKind implements StepKind {
             work.pause(POLL);
         }
         throw StepEnded.blocked(
-                "it has not shut down within %d s".formatted(work.deadline().toSeconds()),
-                "systemd-inhibit --list on the host says who holds it up, systemctl list-jobs what"
-                        + " does not end");
+                "the host did not shut down within %d s".formatted(work.deadline().toSeconds()),
+                "on the host, run `systemd-inhibit --list` and `systemctl list-jobs` to find what"
+                        + " delays the shutdown");
     }
 }

@@ -67,7 +67,7 @@ final class RemoveRoleKind implements StepKind {
             effects.addAll(kept.effects(top.path(), host));
         }
         if (profile.leftovers().isPresent()) {
-            going.add("its pods with their mounts, interfaces and packet filter rules");
+            going.add("the Pods with their mounts, network interfaces and firewall rules");
         }
         effects.add(new Effect.LedgerChanged(before -> forgotten(before, profile)));
         return Comparison.Different.of("would remove " + String.join(", ", going), effects);
@@ -79,7 +79,8 @@ final class RemoveRoleKind implements StepKind {
             case DATA_DISPOSAL_DESTROY -> true;
             case DATA_DISPOSAL_UNSPECIFIED, UNRECOGNIZED ->
                     throw StepEnded.failed(
-                            "cannot remove role: neither KEEP nor DESTROY was said of its data");
+                            "cannot remove the role: the request does not say whether to keep or"
+                                    + " destroy its data");
         };
     }
 

@@ -46,18 +46,20 @@ final class RunActionKind implements StepKind {
         if (action instanceof Action.NodeTask) {
             String node = step.getRunAction().getArgsOrDefault("name", "");
             return Comparison.Different.of(
-                    "would ask the API server here, for node " + node, List.of());
+                    "would call the API server on this host for node " + node, List.of());
         }
         if (action instanceof Action.JobTask) {
-            return Comparison.Different.of("would run a Job, and wait for its end", List.of());
+            return Comparison.Different.of("would run a Job and wait for it to finish", List.of());
         }
         if (action instanceof Action.BootstrapTask) {
-            return Comparison.Different.of("would ask the datastore of k3s", List.of());
+            return Comparison.Different.of("would call the K3s datastore", List.of());
         }
         if (action instanceof Action.EtcdTask) {
-            return Comparison.Different.of("would tell etcd, through the member here", List.of());
+            return Comparison.Different.of(
+                    "would call etcd through the member on this host", List.of());
         }
-        return new Comparison.Unclear("action " + action.name() + " has no check of its own");
+        return new Comparison.Unclear(
+                "the effect of action " + action.name() + " cannot be checked in advance");
     }
 
     private static Action action(RunAction run, Profile profile) throws StepEnded {
@@ -71,14 +73,14 @@ final class RunActionKind implements StepKind {
                                                         profile.role())));
         if (!action.arguments().keySet().equals(run.getArgsMap().keySet())) {
             throw StepEnded.refused(
-                    "cannot run %s: arguments %s are needed"
+                    "cannot run %s: expected the arguments %s"
                             .formatted(action.name(), action.arguments().keySet()));
         }
         for (Map.Entry<String, String> argument : run.getArgsMap().entrySet()) {
             Pattern grammar = action.arguments().get(argument.getKey());
             if (grammar == null || !grammar.matcher(argument.getValue()).matches()) {
                 throw StepEnded.refused(
-                        "cannot run %s: argument %s is \"%s\""
+                        "cannot run %s: argument %s has the invalid value \"%s\""
                                 .formatted(
                                         action.name(),
                                         argument.getKey(),
@@ -136,7 +138,8 @@ final class RunActionKind implements StepKind {
             return found(question, arguments, answer)
                     ? new Comparison.Same()
                     : Comparison.Different.of(
-                            "would tell it: " + filled(action.line(), arguments), List.of());
+                            "would send the command: " + filled(action.line(), arguments),
+                            List.of());
         } catch (IOException e) {
             return new Comparison.Unclear(String.valueOf(e.getMessage()));
         }
@@ -193,7 +196,7 @@ final class RunActionKind implements StepKind {
             work.pause(POLL);
             waited = waited.plus(POLL);
         }
-        return "not settled after " + settled.most().toSeconds() + " s";
+        return "still in progress after " + settled.most().toSeconds() + " s";
     }
 
     private static String filled(String template, Map<String, String> arguments) {
@@ -251,7 +254,7 @@ final class RunActionKind implements StepKind {
             int status = connection.getResponseCode();
             if (status >= 300) {
                 throw StepEnded.failed(
-                        "cannot run %s: it answered %d".formatted(action.name(), status));
+                        "cannot run %s: the service answered %d".formatted(action.name(), status));
             }
             try (var body = connection.getInputStream()) {
                 return ANSWER_LIMIT.readText(body, "the answer");

@@ -118,7 +118,7 @@ final class ServiceControl {
                 entry(roleNow(), old -> old.started(StartedWith.life(unit, still), had));
             }
             throw StepEnded.failed(
-                    "cannot reload %s, which goes on with what it had: %s"
+                    "cannot reload %s, which keeps running with its old configuration: %s"
                             .formatted(unit.name(), e.getMessage()),
                     systemd.log(unit.name(), LOG_LINES));
         }
@@ -169,16 +169,16 @@ final class ServiceControl {
             if (now.job() == 0 && now.down()) {
                 throw StepEnded.failed(
                         now.asserted()
-                                ? "cannot start %s: it ended at once (%s)"
+                                ? "cannot start %s: the service exited immediately (%s)"
                                         .formatted(unit.name(), now.result())
-                                : "cannot start %s: its data directory is not there, and it has joined its cluster before"
+                                : "cannot start %s: its data directory is missing, although the member has already joined its cluster"
                                         .formatted(unit.name()),
                         systemd.log(unit.name(), LOG_LINES));
             }
             if (work.system().clock().nanoTime() >= end) {
                 throw StepEnded.retry(
                         Duration.ofSeconds(5),
-                        "cannot start %s: systemd has not taken it up yet (%s, %s)"
+                        "cannot start %s: systemd has not started the job yet (%s, %s)"
                                 .formatted(unit.name(), now.activeState(), now.subState()));
             }
             work.progress(

@@ -74,7 +74,7 @@ final class SnapshotData {
         } finally {
             place.clear();
         }
-        return "made %s of snapshot %s".formatted(directory(blob, wanted), wanted.getName());
+        return "created %s from snapshot %s".formatted(directory(blob, wanted), wanted.getName());
     }
 
     private void removeOthers() throws IOException, StepEnded, InterruptedException {
@@ -119,14 +119,14 @@ final class SnapshotData {
         long needed = size + SnapshotSaving.RESERVE;
         if (free < needed) {
             throw StepEnded.blocked(
-                    "cannot restore snapshot %s: %d MiB are free below %s, %d are needed"
+                    "cannot restore snapshot %s: %d MiB are free in %s, but %d MiB are needed"
                             .formatted(wanted.getName(), free >> 20, where, needed >> 20),
-                    "free space there");
+                    "free up space there");
         }
     }
 
     private void restore(Path snapshot) throws StepEnded, IOException, InterruptedException {
-        work.progress("etcd's program makes a data directory of it");
+        work.progress("restoring the snapshot into a new data directory");
         String unfinished = blob.directory() + "/" + UNFINISHED;
         Path directory = files.resolve(unfinished);
         var member =
@@ -165,7 +165,7 @@ final class SnapshotData {
     /** Whether each argument is there and as the profile wants it; else what is wrong. */
     static Optional<String> problem(Blob blob, Map<String, String> given) {
         if (!blob.arguments().keySet().equals(given.keySet())) {
-            return Optional.of("parameters %s are needed".formatted(blob.arguments().keySet()));
+            return Optional.of("expected the parameters %s".formatted(blob.arguments().keySet()));
         }
         return given.entrySet().stream()
                 .filter(it ->
@@ -173,7 +173,9 @@ final class SnapshotData {
                                 .orElseThrow()
                                 .matcher(it.getValue())
                                 .matches())
-                .map(it -> "its %s is not what the profile allows".formatted(it.getKey()))
+                .map(it ->
+                        "the parameter %s has a value that the agent does not allow"
+                                .formatted(it.getKey()))
                 .findFirst();
     }
 }

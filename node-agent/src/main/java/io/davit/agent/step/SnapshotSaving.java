@@ -50,9 +50,9 @@ final class SnapshotSaving {
         String endpoint = etcd.ownEndpoint();
         var before = healthy(endpoint);
         room(directory, before);
-        work.progress("etcdctl saves a snapshot");
+        work.progress("saving a snapshot with etcdctl");
         write(endpoint, file, work);
-        work.progress("reading the snapshot back");
+        work.progress("verifying the snapshot");
         var saved = etcd.snapshot(file, work.left(LOOKING));
         var after = etcd.status(endpoint, READING);
         judge(endpoint, saved, before, after);
@@ -71,7 +71,7 @@ final class SnapshotSaving {
         try {
             reading = etcd.reading(READING);
         } catch (IOException e) {
-            throw failed("this member does not serve: " + e.getMessage());
+            throw failed("this etcd member is unhealthy: " + e.getMessage());
         }
         long highest =
                 reading.members().stream()
@@ -83,12 +83,13 @@ final class SnapshotSaving {
                 reading.members().stream()
                         .filter(member -> member.id().equals(reading.ownId()))
                         .findFirst()
-                        .orElseThrow(() -> failed("this member is in its own list no more"));
+                        .orElseThrow(
+                                () -> failed("this etcd member is no longer in the member list"));
         if (!own.voter()) {
             throw failed("this member is a learner");
         }
         if (!own.servedRead()) {
-            throw failed("this member answers no linearizable read");
+            throw failed("this etcd member cannot serve a linearizable read");
         }
         if (highest - own.raftIndex() > QuorumGuard.MAX_LAG) {
             throw failed("this member is %d entries behind".formatted(highest - own.raftIndex()));
@@ -103,9 +104,9 @@ final class SnapshotSaving {
         long free = directory.freeBytes();
         if (free < needed) {
             throw StepEnded.blocked(
-                    "cannot save a snapshot: %d MiB are free below %s, %d are needed"
+                    "cannot save a snapshot: %d MiB are free in %s, but %d MiB are needed"
                             .formatted(free >> 20, directory.path(), needed >> 20),
-                    "free space there");
+                    "free up space there");
         }
     }
 
@@ -157,11 +158,11 @@ final class SnapshotSaving {
                 || saved.revision() < from
                         && !etcd.isCompacted(endpoint, saved.revision(), READING)) {
             throw failed(
-                    "it holds revision %d, this member had %d before and %d after it"
+                    "the snapshot has revision %d, but this member was at %d before the snapshot and at %d after it"
                             .formatted(saved.revision(), from, to));
         }
         if (saved.totalBytes() <= 0) {
-            throw failed("it is empty");
+            throw failed("the snapshot is empty");
         }
     }
 }

@@ -53,7 +53,7 @@ final class StepEnded extends Exception {
 
     /** The host is not what the plan was made on. */
     static StepEnded stale(String why) {
-        return failed(Failed.newBuilder().setWhy("stale, plan again: " + why).setStale(true));
+        return failed(Failed.newBuilder().setWhy("the plan is out of date: " + why).setStale(true));
     }
 
     private static StepEnded failed(Failed.Builder failed) {

@@ -146,10 +146,10 @@ final class StepEngine implements Engine {
         try {
             return reading.read();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read this host: " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot inspect this host: " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("the reading was interrupted", e);
+            throw new IllegalStateException("the inspection of the host was interrupted", e);
         }
     }
 

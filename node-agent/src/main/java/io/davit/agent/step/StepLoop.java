@@ -63,7 +63,7 @@ final class StepLoop implements Runnable {
             LOG.info("stopped: {}", e.getMessage());
         } catch (RuntimeException | Error e) {
             // without this the host would take batches for ever and do none of them
-            queue.stopForGood("the engine has met an error of its own (%s)".formatted(e), e);
+            queue.stopForGood("internal error in the agent (%s)".formatted(e), e);
         }
     }
 
@@ -94,11 +94,11 @@ final class StepLoop implements Runnable {
         while (!queue.isClosed()) {
             system.clock().sleep(JOURNAL_PAUSE);
             if (journal.mend()) {
-                LOG.warn("the journal can be written again: the agent is started anew");
+                LOG.warn("the journal is writable again; restarting the agent");
                 try {
                     system.processes().run(Command.of(JOURNAL_PAUSE, RESTART));
                 } catch (IOException e) {
-                    LOG.error("the agent cannot start itself anew, and tries again", e);
+                    LOG.error("the agent cannot restart itself and will retry", e);
                 }
             }
         }
@@ -118,7 +118,7 @@ final class StepLoop implements Runnable {
             throws InterruptedException, StepRunner.JournalFailedException {
         StepKey key = intent.key();
         inHand = Optional.of(new RunningStep(key.operationId(), key.stepId(), key.attempt()));
-        LOG.info("looking at {}, which was begun before the agent was started", key);
+        LOG.info("checking {}, which was running when the agent last stopped", key);
         Outcome outcome;
         var step = JournaledStep.read(intent);
         if (step.isEmpty()) {
@@ -135,10 +135,10 @@ final class StepLoop implements Runnable {
         String name = TransientUnits.name(key.operationId(), key.stepId(), "");
         try {
             if (!parts.system().transientUnits().await(name, TRANSIENT_UNIT)) {
-                LOG.warn("unit {} still runs after {}", name, TRANSIENT_UNIT);
+                LOG.warn("unit {} is still running after {}", name, TRANSIENT_UNIT);
             }
         } catch (IOException e) {
-            LOG.warn("cannot look for units {}: {}", name, e.getMessage());
+            LOG.warn("cannot list the units {}: {}", name, e.getMessage());
         }
     }
 
@@ -176,7 +176,8 @@ final class StepLoop implements Runnable {
         try {
             Outcome outcome =
                     cancelled
-                            ? StepEnded.retry(Duration.ZERO, "cancelled: before it began").outcome()
+                            ? StepEnded.retry(Duration.ZERO, "cancelled: the step had not started")
+                                    .outcome()
                             : run(batch, step, key);
             end(key, batch.getEpoch(), outcome, Duration.ofNanos(clock.nanoTime() - began));
             return outcome;

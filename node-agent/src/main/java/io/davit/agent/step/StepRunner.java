@@ -88,14 +88,14 @@ final class StepRunner {
             throws StepEnded, IOException, InterruptedException {
         if (kind.check(step, profile, host) instanceof Comparison.Different still) {
             throw StepEnded.failed(
-                    "cannot verify %s: after it was done, it still %s"
+                    "cannot verify %s: after the step ran, a second run still %s"
                             .formatted(doing(step), still.change()));
         }
     }
 
     /** What is so after a crash between intent and end. */
     Outcome recover(Step step, LiveHost host) throws InterruptedException {
-        String was = "the agent was stopped while it was to " + doing(step);
+        String was = "the agent was stopped while trying to " + doing(step);
         try {
             StepKind kind = kind(step);
             if (!kind.always()
@@ -126,7 +126,7 @@ final class StepRunner {
                 .profile(step.getRole())
                 .orElseThrow(() ->
                         StepEnded.refused(
-                                "cannot do step %s: there is no role \"%s\""
+                                "cannot run step %s: the agent does not know the role \"%s\""
                                         .formatted(
                                                 Names.printable(step.getStepId()),
                                                 Names.printable(step.getRole()))));
@@ -136,7 +136,7 @@ final class StepRunner {
         return kinds.of(step)
                 .orElseThrow(() ->
                         StepEnded.refused(
-                                "cannot do step %s: this agent does not know its kind"
+                                "cannot run step %s: this agent does not know its kind"
                                         .formatted(Names.printable(step.getStepId()))));
     }
 
@@ -152,9 +152,10 @@ final class StepRunner {
             case ENSURE_ARTIFACT -> "install " + step.getEnsureArtifact().getArtifact();
             case FETCH_ARTIFACT -> "fetch " + step.getFetchArtifact().getArtifact();
             case ENSURE_PACKAGE -> "install " + step.getEnsurePackage().getPackage();
-            case ENSURE_CERTIFICATE -> "make certificate " + step.getEnsureCertificate().getSlot();
+            case ENSURE_CERTIFICATE ->
+                    "create certificate " + step.getEnsureCertificate().getSlot();
             case WRITE_FILE -> "write " + step.getWriteFile().getSlot();
-            case ENSURE_SERVICE -> "keep service " + step.getEnsureService().getUnit();
+            case ENSURE_SERVICE -> "manage service " + step.getEnsureService().getUnit();
             case RUN_ACTION -> "run " + step.getRunAction().getAction();
             case PREPARE_ROLE -> "prepare role " + step.getRole();
             case AWAIT_HEALTHY -> "wait for " + step.getRole();
@@ -163,9 +164,9 @@ final class StepRunner {
                     "restore %s %s"
                             .formatted(
                                     step.getEnsureBlob().getBlob(), step.getEnsureBlob().getName());
-            case STORE_BLOB -> "make blob " + step.getStoreBlob().getBlob();
+            case STORE_BLOB -> "create " + step.getStoreBlob().getBlob();
             case REBOOT -> "reboot";
-            case KIND_NOT_SET -> "do step " + step.getStepId();
+            case KIND_NOT_SET -> "run step " + step.getStepId();
         };
     }
 }

@@ -50,21 +50,20 @@ final class StoreBlobKind implements StepKind {
     public Comparison check(Step step, Profile profile, ReadOnlyHost host) throws StepEnded {
         var store = step.getStoreBlob();
         var blob = blob(store.getBlob(), store.getName(), profile);
-        return new Comparison.Unclear(
-                "what " + blob.name() + " would hold is known when it is made");
+        return new Comparison.Unclear("the content of " + blob.name() + " is not known in advance");
     }
 
     /** What the profile has under this name, if the file's own name is one. */
     static Blob blob(String blob, String file, Profile profile) throws StepEnded {
         if (!NAME.matcher(file).matches()) {
             throw StepEnded.failed(
-                    "cannot make a blob \"%s\": its name is not %s"
+                    "cannot create the upload \"%s\": its name does not match %s"
                             .formatted(Names.printable(file), NAME));
         }
         return profile.blob(blob)
                 .orElseThrow(() ->
                         StepEnded.refused(
-                                "cannot make \"%s\": role %s has no such blob"
+                                "cannot create \"%s\": role %s has no such upload"
                                         .formatted(Names.printable(blob), profile.role())));
     }
 
@@ -115,7 +114,8 @@ final class StoreBlobKind implements StepKind {
             work.ports().blobs().put(head, file, work.left(), told::sent);
         } catch (BlobSink.RefusedException e) {
             throw e.full()
-                    ? StepEnded.blocked(what + e.getMessage(), "make room on its host")
+                    ? StepEnded.blocked(
+                            what + e.getMessage(), "free up disk space on the controller host")
                     : StepEnded.failed(what + e.getMessage());
         } catch (IOException e) {
             throw StepEnded.retry(AGAIN, what + e.getMessage());

@@ -44,7 +44,9 @@ final class UnseenServersFile implements AutoCloseable {
                             work.host()
                                     .ask(unseen.socket(), Haproxy.state(unseen.backend()), ANSWER));
         } catch (IOException e) {
-            LOG.info("HAProxy does not say which servers it has seen up: {}", e.getMessage());
+            LOG.info(
+                    "cannot read the state of the backend servers from HAProxy: {}",
+                    e.getMessage());
         }
         var file = new UnseenServersFile(unseen, work, pid);
         file.put(text);

@@ -46,9 +46,9 @@ final class WriteFileKind implements StepKind {
             var obstacle = Obstacles.file(slot.path(), host);
             if (obstacle.isPresent() || !there.get().status().isFile()) {
                 throw StepEnded.blocked(
-                        "cannot write %s: not ours: path %s exists and was not made by Davit"
+                        "cannot write %s: path %s exists and was not made by Davit"
                                 .formatted(slot.name(), slot.path()),
-                        "look at it, then move it away or remove it");
+                        "check the file, then move or delete it");
             }
         }
         boolean sameContent = there.isPresent() && there.get().digest().equals(wanted);
@@ -58,7 +58,7 @@ final class WriteFileKind implements StepKind {
         String parent = slot.path().substring(0, slot.path().lastIndexOf('/'));
         if (host.status(parent).filter(status -> status.isDirectory()).isEmpty()) {
             throw StepEnded.failed(
-                    "cannot write %s: directory %s does not exist; PrepareRole makes it"
+                    "cannot write %s: directory %s does not exist; apply again to create it"
                             .formatted(slot.name(), parent));
         }
         String change =
@@ -75,7 +75,7 @@ final class WriteFileKind implements StepKind {
         return profile.slot(write.getSlot())
                 .orElseThrow(() ->
                         StepEnded.refused(
-                                "cannot write \"%s\": role %s has no such slot"
+                                "cannot write \"%s\": role %s has no such file"
                                         .formatted(
                                                 Names.printable(write.getSlot()), profile.role())));
     }
@@ -89,7 +89,7 @@ final class WriteFileKind implements StepKind {
         }
         if (write.getContent().size() > slot.limitBytes()) {
             throw StepEnded.refused(
-                    "cannot write %s: %d bytes, at most %d are allowed"
+                    "cannot write %s: the content has %d bytes; the limit is %d"
                             .formatted(slot.name(), write.getContent().size(), slot.limitBytes()));
         }
         try {
@@ -108,7 +108,7 @@ final class WriteFileKind implements StepKind {
                 .orElseThrow(() ->
                         StepEnded.retry(
                                 Duration.ofSeconds(5),
-                                "cannot compare %s: the inventory key is not known yet"
+                                "cannot compare %s: the controller has not sent the key for secret digests yet"
                                         .formatted(slot.name())));
     }
 
@@ -124,13 +124,14 @@ final class WriteFileKind implements StepKind {
         String actual = there.map(SlotReading::digest).orElse("");
         if (slot.writtenOnce() && there.isPresent()) {
             throw StepEnded.blocked(
-                    "cannot write %s: %s is there already, and is written only once"
+                    "cannot write %s: %s already exists with different content, and Davit never overwrites this file"
                             .formatted(slot.name(), slot.path()),
-                    "k3s may have rotated it; remove the role with its data to begin anew");
+                    "K3s may have rotated the file; to start over, remove the role together with"
+                            + " its data");
         }
         if (!actual.equals(write.getPreviousDigest())) {
             throw StepEnded.stale(
-                    "cannot write %s: %s is %s, planned on %s"
+                    "cannot write %s: %s is now %s, but the plan expected %s"
                             .formatted(
                                     slot.name(),
                                     slot.path(),
@@ -239,7 +240,7 @@ final class WriteFileKind implements StepKind {
                                     work.left(JUDGEMENT));
             if (!finished.ok()) {
                 throw StepEnded.failed(
-                        "cannot write %s: %s refuses it: %s"
+                        "cannot write %s: %s rejects the configuration: %s"
                                 .formatted(slot.name(), judge.program(), finished.cause()));
             }
         } finally {

@@ -49,7 +49,7 @@ record AdminKubeconfig(String server, String caPem, String certificatePem, Secre
                         .toList();
         if (found.size() != 1) {
             throw new IOException(
-                    "%s has %d values of %s, not one"
+                    "%s has %d values for %s; expected one"
                             .formatted(LoopbackKubeApi.KUBECONFIG, found.size(), key));
         }
         return found.getFirst();
@@ -61,7 +61,7 @@ record AdminKubeconfig(String server, String caPem, String certificatePem, Secre
                     Base64.getDecoder().decode(value(yaml, key)), StandardCharsets.US_ASCII);
         } catch (IllegalArgumentException e) {
             throw new IOException(
-                    "%s holds no base64 in %s".formatted(LoopbackKubeApi.KUBECONFIG, key), e);
+                    "%s has invalid base64 in %s".formatted(LoopbackKubeApi.KUBECONFIG, key), e);
         }
     }
 

@@ -97,7 +97,7 @@ public final class GatewayDatastore implements Datastore {
                 failures.add(member + ": " + Printable.line(String.valueOf(e.getMessage()), 200));
             }
         }
-        throw new IOException("no etcd member answers: " + String.join("; ", failures));
+        throw new IOException("no etcd member responds: " + String.join("; ", failures));
     }
 
     private static JsonNode post(String url, byte[] body, SSLContext tls, int patienceMillis)
@@ -113,13 +113,13 @@ public final class GatewayDatastore implements Datastore {
                 out.write(body);
             }
             if (connection.getResponseCode() != 200) {
-                throw new IOException("it answered " + connection.getResponseCode());
+                throw new IOException("the member answered " + connection.getResponseCode());
             }
             try (var in = connection.getInputStream()) {
                 return Json.read(ANSWER_LIMIT.read(in, "the answer"));
             }
         } catch (JacksonException e) {
-            throw new IOException("it answered no JSON", e);
+            throw new IOException("the member's answer is not valid JSON", e);
         } finally {
             connection.disconnect();
         }

@@ -41,7 +41,7 @@ public final class LocalSocket {
                         e);
             } catch (ExecutionException e) {
                 throw new IOException(
-                        "cannot ask %s: %s"
+                        "cannot query %s: %s"
                                 .formatted(socket.getFileName(), String.valueOf(e.getMessage())),
                         e);
             }

@@ -119,7 +119,7 @@ public final class LoopbackKubeApi implements KubeApi {
 
     private synchronized Open connection() throws IOException {
         if (files.status(KUBECONFIG).isEmpty()) {
-            throw new IOException("k3s has not written " + KUBECONFIG + " yet");
+            throw new IOException("K3s has not written " + KUBECONFIG + " yet");
         }
         byte[] content = files.read(KUBECONFIG, FILE_LIMIT);
         String digest = Digests.sha256Hex(content);

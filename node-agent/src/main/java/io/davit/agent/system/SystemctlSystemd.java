@@ -46,7 +46,7 @@ public final class SystemctlSystemd implements Systemd {
         String[] blocks = show(names).strip().split("\n\n", -1);
         if (blocks.length != names.size()) {
             throw new IOException(
-                    "systemctl show answered %d units, asked for %d"
+                    "systemctl show returned %d units; expected %d"
                             .formatted(blocks.length, names.size()));
         }
         int next = 0;

@@ -89,8 +89,10 @@ public final class AgentUpgrade implements SelfUpgrade {
             }
         }
         if (onTrial()) {
-            LOG.info("build {} is on trial until the controller keeps it", build);
-            engine.holdBack("this build of the agent is on trial");
+            LOG.info(
+                    "build {} runs on trial and is rolled back unless the controller confirms it",
+                    build);
+            engine.holdBack("the controller has not confirmed the agent's upgrade yet");
         }
     }
 
@@ -110,11 +112,11 @@ public final class AgentUpgrade implements SelfUpgrade {
             throws InterruptedException {
         var telling = new Telling(order, tell);
         LOG.info(
-                "order {}: this agent ({}) is to be replaced by {}",
+                "upgrade request {}: replacing this agent ({}) with {}",
                 Names.printable(order.getOrderId()),
                 build,
                 Names.printable(order.getBuild()));
-        telling.doing("looking at what is there");
+        telling.doing("checking the installed builds");
         try {
             judge(order);
             if (!builds.has(order)) {
@@ -127,9 +129,9 @@ public final class AgentUpgrade implements SelfUpgrade {
             telling.refused(
                     new RefusedException(
                             "cannot",
-                            "cannot put build %s in place: %s"
+                            "cannot install build %s: %s"
                                     .formatted(order.getBuild(), e.getMessage()),
-                            "journalctl -u davit-agent on the host tells more"));
+                            "run `davit logs HOST davit-agent` for details"));
         }
     }
 
@@ -140,28 +142,31 @@ public final class AgentUpgrade implements SelfUpgrade {
                 || !order.getEpochId().equals(engine.epochId())) {
             throw new RefusedException(
                     "stale_epoch",
-                    "the order is of epoch %d, this agent obeys epoch %d"
+                    "the upgrade request has epoch %d, but this agent has accepted epoch %d"
                             .formatted(order.getEpoch(), engine.highestEpoch()));
         }
         if (build.isEmpty() || !system.systemd().unit(SWITCH).exists()) {
             throw new RefusedException(
                     "cannot",
                     "cannot replace this agent: it was not installed with " + SWITCH,
-                    "run install.sh --agent of the newest package on the host");
+                    "run `install.sh --agent` from the newest archive on the host");
         }
         var fault = malformed(order);
         if (fault.isPresent()) {
-            throw new RefusedException("not_valid", "the order is malformed: " + fault.get());
+            throw new RefusedException(
+                    "not_valid", "the upgrade request is malformed: " + fault.get());
         }
         if (order.getBuild().equals(build)) {
-            throw new RefusedException("same_build", "it runs build " + build + " already");
+            throw new RefusedException("same_build", "the agent already runs build " + build);
         }
         tooOld(order);
         if (files.isBad(order.getSha256()) && !order.getAgain()) {
             throw new RefusedException(
                     "known_bad",
-                    "build " + order.getBuild() + " did not stand its trial here before",
-                    "davit agents upgrade --again tries it once more");
+                    "an earlier upgrade to build "
+                            + order.getBuild()
+                            + " was rolled back on this host",
+                    "run `davit agents upgrade --again` to retry");
         }
     }
 
@@ -169,18 +174,18 @@ public final class AgentUpgrade implements SelfUpgrade {
     private static Optional<String> malformed(UpgradeAgent order) {
         String version = order.getVersion();
         if (!order.getOrderId().matches("[A-Za-z0-9-]{1,64}")) {
-            return wrong("order id", order.getOrderId(), "1 to 64 letters, digits and hyphens");
+            return wrong("request ID", order.getOrderId(), "1 to 64 letters, digits and hyphens");
         }
         if (!order.getSha256().matches("[0-9a-f]{64}")) {
             return wrong("SHA-256", order.getSha256(), "64 lower-case hex digits");
         }
         if (order.getSizeBytes() <= 0 || order.getSizeBytes() > LONGEST_ARCHIVE) {
             return Optional.of(
-                    "size is %d bytes, not 1 to %d"
+                    "size is %d bytes; expected 1 to %d"
                             .formatted(order.getSizeBytes(), LONGEST_ARCHIVE));
         }
         if (DavitVersion.parse(version).isEmpty()) {
-            return wrong("version", version, "one such as 0.2.1");
+            return wrong("version", version, "a version such as 0.2.1");
         }
         return DavitVersion.isBuild(order.getBuild()) && order.getBuild().startsWith(version + "-")
                 ? Optional.empty()
@@ -188,7 +193,8 @@ public final class AgentUpgrade implements SelfUpgrade {
     }
 
     private static Optional<String> wrong(String what, String is, String wanted) {
-        return Optional.of("%s is \"%s\", not %s".formatted(what, Names.printable(is), wanted));
+        return Optional.of(
+                "%s is \"%s\"; expected %s".formatted(what, Names.printable(is), wanted));
     }
 
     /** An older agent reads what this one wrote only if it is the one before it. */
@@ -203,19 +209,19 @@ public final class AgentUpgrade implements SelfUpgrade {
                     "too_old",
                     "version %s is more than one minor version older than this agent's %s"
                             .formatted(next.get(), version),
-                    "go back one minor version at a time");
+                    "downgrade one minor version at a time");
         }
     }
 
     private void putOnTrial(UpgradeAgent order, Telling telling)
             throws RefusedException, IOException, InterruptedException {
         if (files.pending().isPresent()) {
-            throw new RefusedException("busy", "another change of this agent is under way");
+            throw new RefusedException("busy", "another upgrade of this agent is in progress");
         }
         if (!engine.rest("this agent is about to be replaced by build " + order.getBuild())) {
-            throw new RefusedException("busy", "a step runs on this host");
+            throw new RefusedException("busy", "a step is running on this host");
         }
-        telling.doing("changing to " + order.getBuild());
+        telling.doing("switching to " + order.getBuild());
         try {
             files.ask(
                     new SwitchFiles.Pending(
@@ -243,14 +249,14 @@ public final class AgentUpgrade implements SelfUpgrade {
                         "cannot",
                         "%s has not replaced this agent within %d s"
                                 .formatted(SWITCH, UNTIL_SWITCHED.toSeconds()),
-                        "journalctl -u " + SWITCH + " on the host tells more");
+                        "run `journalctl -u " + SWITCH + "` on the host for details");
             }
             system.clock().sleep(LOOK);
         }
         throw new RefusedException(
                 "cannot",
                 files.outcome().map(it -> it.getWhy()).orElse(SWITCH + " did nothing"),
-                "journalctl -u " + SWITCH + " on the host tells more");
+                "run `journalctl -u " + SWITCH + "` on the host for details");
     }
 
     private String bootId() throws IOException {
@@ -264,7 +270,7 @@ public final class AgentUpgrade implements SelfUpgrade {
     public void commit(CommitAgent commit, Consumer<UpgradeProgress> tell) {
         if (build.isEmpty() || !commit.getBuild().equals(build)) {
             LOG.warn(
-                    "the controller keeps build {}; this one is {}",
+                    "the controller confirmed build {}, but this agent is build {}",
                     Names.printable(commit.getBuild()),
                     build);
             return;
@@ -273,11 +279,11 @@ public final class AgentUpgrade implements SelfUpgrade {
             if (onTrial()) {
                 files.commit(build);
                 engine.goOn();
-                LOG.info("build {} is kept", build);
+                LOG.info("the controller confirmed build {}", build);
             }
             tell.accept(UpgradeProgress.newBuilder().setBuild(build).setCommitted(true).build());
         } catch (IOException e) {
-            LOG.error("cannot write down that build {} is kept: {}", build, e.toString());
+            LOG.error("cannot record that build {} is confirmed: {}", build, e.toString());
         }
     }
 
@@ -296,7 +302,7 @@ public final class AgentUpgrade implements SelfUpgrade {
 
         void refused(RefusedException why) {
             LOG.warn(
-                    "order {} is not followed: {} ({})",
+                    "refused upgrade request {}: {} ({})",
                     Names.printable(order.getOrderId()),
                     Names.printable(why.why()),
                     why.code());

@@ -82,14 +82,15 @@ final class BuildReader {
                     continue;
                 }
                 if (!names.add(name)) {
-                    throw new IOException("it has " + name + " twice");
+                    throw new IOException("the archive contains " + name + " twice");
                 }
                 if (names.size() > MOST_ENTRIES) {
-                    throw new IOException("it has more than " + MOST_ENTRIES + " entries");
+                    throw new IOException("the archive has more than " + MOST_ENTRIES + " entries");
                 }
                 Path target = into.resolve(name).normalize();
                 if (!target.startsWith(into)) {
-                    throw new IOException("its entry " + Names.printable(name) + " leads outside");
+                    throw new IOException(
+                            "the entry " + Names.printable(name) + " points outside the archive");
                 }
                 if (entry.isDirectory()) {
                     Files.createDirectories(target);
@@ -110,23 +111,23 @@ final class BuildReader {
         // a link whose name ends with a slash says of itself that it is a directory
         if (TarEntries.isSpecial(entry) || !(entry.isDirectory() || entry.isFile())) {
             throw new IOException(
-                    "its entry %s is neither a plain file nor a directory"
+                    "the entry %s is neither a regular file nor a directory"
                             .formatted(Names.printable(name)));
         }
         if (TarEntries.hasSetId(entry)) {
             throw new IOException(
-                    "its entry %s is setuid or setgid".formatted(Names.printable(name)));
+                    "the entry %s is setuid or setgid".formatted(Names.printable(name)));
         }
         boolean known =
                 entry.isDirectory()
                         ? name.isEmpty() || name.equals(".") || DIRECTORY.matcher(name).matches()
                         : FILE.matcher(name).matches();
         if (!known) {
-            throw new IOException("it has an entry that no build has: " + safe(name));
+            throw new IOException("the archive has an unexpected entry: " + safe(name));
         }
         if (entry.getSize() > LONGEST_MEMBER) {
             throw new IOException(
-                    "its %s has %d bytes, at most %d are allowed"
+                    "the entry %s has %d bytes; the limit is %d"
                             .formatted(name, entry.getSize(), LONGEST_MEMBER));
         }
         return name.equals(".") ? "" : name;
@@ -161,16 +162,16 @@ final class BuildReader {
     static void verify(Path tree, String version, String build) throws IOException {
         Path sums = tree.resolve(SUMS);
         if (!Files.isRegularFile(sums, LinkOption.NOFOLLOW_LINKS)) {
-            throw new IOException("it has no " + SUMS);
+            throw new IOException("the archive does not contain " + SUMS);
         }
         String actual = DavitVersion.build(version, Digests.sha256Hex(sums));
         if (!actual.equals(build)) {
-            throw new IOException("it is build " + actual + ", not " + build);
+            throw new IOException("the archive contains build " + actual + "; expected " + build);
         }
         Map<String, String> wanted = sums(sums);
         for (String needed : List.of("VERSION", "bin/davit-agent", "lib/davit-agent.jar")) {
             if (!wanted.containsKey(needed)) {
-                throw new IOException("it has no " + needed);
+                throw new IOException("the archive does not contain " + needed);
             }
         }
         var there = files(tree);
@@ -181,9 +182,10 @@ final class BuildReader {
             var missing = new TreeSet<>(wanted.keySet());
             missing.removeAll(there.keySet());
             throw new IOException(
-                    "its files are not those of its SHA256SUMS: "
+                    "the files differ from the list in SHA256SUMS: "
                             + Stream.concat(
-                                            difference.stream().map(name -> safe(name) + " more"),
+                                            difference.stream()
+                                                    .map(name -> safe(name) + " unlisted"),
                                             missing.stream().map(name -> safe(name) + " missing"))
                                     .limit(3)
                                     .toList()
@@ -192,12 +194,14 @@ final class BuildReader {
         for (var file : wanted.entrySet()) {
             if (!FileDigest.of(tree.resolve(file.getKey())).equals(file.getValue())) {
                 throw new IOException(
-                        "its %s is not that of its SHA256SUMS".formatted(file.getKey()));
+                        "the file %s does not match its checksum in SHA256SUMS"
+                                .formatted(file.getKey()));
             }
         }
         String says = Files.readString(tree.resolve("VERSION"), StandardCharsets.US_ASCII).strip();
         if (!says.equals(version)) {
-            throw new IOException("its VERSION is " + safe(says) + ", not " + version);
+            throw new IOException(
+                    "the file VERSION contains " + safe(says) + "; expected " + version);
         }
     }
 
@@ -209,7 +213,7 @@ final class BuildReader {
             var matcher = SUM.matcher(line);
             if (!matcher.matches() || !FILE.matcher(matcher.group(2)).matches()) {
                 throw new IOException(
-                        "its SHA256SUMS, line %d is \"%s\", not \"SHA-256  FILE\" with a file of a build"
+                        "line %d of SHA256SUMS is \"%s\"; expected \"SHA-256  FILE\" with a file of the build"
                                 .formatted(number, Names.printable(line)));
             }
             sums.put(matcher.group(2), matcher.group(1));
@@ -232,7 +236,7 @@ final class BuildReader {
                         }
                     });
         } catch (UncheckedIOException e) {
-            throw new IOException("cannot read it: " + e.getMessage(), e);
+            throw new IOException("cannot read the archive: " + e.getMessage(), e);
         }
         return files;
     }

@@ -52,7 +52,10 @@ final class InstalledBuilds {
             BuildReader.verify(tree, order.getVersion(), order.getBuild());
             return true;
         } catch (IOException e) {
-            LOG.warn("build {} lies here and is not used: {}", order.getBuild(), e.getMessage());
+            LOG.warn(
+                    "not using the installed copy of build {}: {}",
+                    order.getBuild(),
+                    e.getMessage());
             removeAll(tree);
             return false;
         }
@@ -75,9 +78,9 @@ final class InstalledBuilds {
         if (free < needed) {
             throw new RefusedException(
                     "no_room",
-                    "%d MiB are free below %s, %d are needed"
+                    "%d MiB are free in %s, but %d MiB are needed"
                             .formatted(free >> 20, home, needed >> 20),
-                    "make room there, then davit agents upgrade again");
+                    "free up space there, then run `davit agents upgrade` again");
         }
     }
 
@@ -116,13 +119,13 @@ final class InstalledBuilds {
                     throw new RefusedException(
                             "busy", "%s in %d min".formatted(got, LONGEST_FETCH.toMinutes()));
             case FileFetch.BrokeOff(String cause) ->
-                    throw new RefusedException("busy", "cannot fetch it: " + cause);
+                    throw new RefusedException("busy", "cannot download the build: " + cause);
             case FileFetch.Wrong(String actual) ->
                     throw new RefusedException(
                             "not_valid",
-                            "the SHA-256 of what came is %s, %s is wanted"
+                            "the SHA-256 of the download is %s; expected %s"
                                     .formatted(actual, order.getSha256()),
-                            "import the archive anew on the controller's host");
+                            "import the archive again on the controller host");
         };
     }
 
@@ -142,13 +145,13 @@ final class InstalledBuilds {
                     "not_valid",
                     "cannot use the archive of build %s: %s"
                             .formatted(order.getBuild(), e.getMessage()),
-                    "import another one on the controller's host");
+                    "import a different archive on the controller host");
         }
         // all files of the tree at once; one by one would be hundreds of waits for the disk
         var synced =
                 system.processes().run(Command.of(LONGEST_SYNC, "sync", "-f", fresh.toString()));
         if (!synced.ok()) {
-            throw new IOException("cannot bring it to the disk: " + synced.cause());
+            throw new IOException("cannot flush the build to disk: " + synced.cause());
         }
         Files.move(fresh, home.resolve(order.getBuild()), StandardCopyOption.ATOMIC_MOVE);
         Files.delete(archive);

@@ -93,7 +93,7 @@ final class SwitchFiles {
             Path file = directory.resolve("bad");
             return Files.exists(file) && Files.readAllLines(file).contains(sha256);
         } catch (IOException e) {
-            LOG.warn("cannot read which builds were bad: {}", e.toString());
+            LOG.warn("cannot read the list of rolled-back builds: {}", e.toString());
             return false;
         }
     }

@@ -163,7 +163,7 @@ final class HostDoctorTest {
         answers(List.of("systemctl", "--version"), "systemd 241\n");
         fails("systemd", "241");
         Files.delete(host.files().resolve("/run/systemd/system"));
-        fails("systemd", "it does not run this machine");
+        fails("systemd", "is not the init system");
         assertThat(of("role etcd")).allMatch(finding -> finding.level() == Level.WARN);
     }
 
@@ -225,7 +225,7 @@ final class HostDoctorTest {
                         new ControllerProbe.Seen(
                                 Instant.parse("2026-12-01T00:00:00Z"),
                                 Instant.parse("2027-12-01T00:00:00Z"));
-        fails("controller " + AGENTS, "its certificate is for 2026-12-01");
+        fails("controller " + AGENTS, "its certificate is valid from 2026-12-01");
     }
 
     @Test
@@ -235,7 +235,7 @@ final class HostDoctorTest {
         host.write("/etc/machine-id", "0".repeat(32));
         fails("machine-id", "000");
         host.write("/etc/machine-id", "");
-        fails("machine-id", "there is none");
+        fails("machine-id", "missing");
     }
 
     @Test
@@ -243,19 +243,19 @@ final class HostDoctorTest {
         host.write("/proc/meminfo", "MemTotal: 1000000 kB\n");
         warns("memory", "976 MiB");
         host.write("/proc/net/route", "Iface\n");
-        warns("default route", "there is none");
+        warns("default route", "missing");
         host.write("/proc/swaps", "Filename\n/swap file 1 0 -2\n");
         warns("swap", "is in use");
         host.write("/sys/fs/selinux/enforce", "1");
-        warns("SELinux", "enforces");
+        warns("SELinux", "enforcing");
         host.write("/proc/sys/kernel/hostname", "localhost\n");
         warns("host name", "localhost");
         host.write(
                 "/proc/net/udp",
                 "  sl  local_address rem_address\n 1: 00000000:2118 00000000:0000 07\n");
-        warns("port 8472/udp", "is taken");
+        warns("port 8472/udp", "in use");
         answers(List.of("timedatectl"), "no\n");
-        warns("clock", "nothing keeps it right");
+        warns("clock", "not synchronized");
         Files.delete(host.files().resolve("/sys/fs/cgroup/cgroup.controllers"));
         warns("cgroups", "version 1");
     }
@@ -264,7 +264,7 @@ final class HostDoctorTest {
     void aFirewallIsAWarningThatNamesTheRangesOfPodsAndServices() throws Exception {
         assertThat(of("firewall")).isEmpty();
         answers(List.of("iptables-save"), "*filter\n:INPUT DROP [0:0]\n:FORWARD ACCEPT [0:0]\n");
-        warns("firewall", "what no rule lets in is dropped");
+        warns("firewall", "incoming traffic is dropped by default");
         answers(List.of("iptables-save"), "*filter\n:INPUT ACCEPT [0:0]\n:FORWARD DROP [0:0]\n");
         assertThat(of("firewall")).isEmpty();
         answers(
@@ -272,7 +272,7 @@ final class HostDoctorTest {
                 "*filter\n"
                         + ":INPUT ACCEPT [0:0]\n"
                         + "-A INPUT -j REJECT --reject-with icmp-host-prohibited\n");
-        warns("firewall", "what no rule lets in is dropped");
+        warns("firewall", "incoming traffic is dropped by default");
         answers(List.of("iptables-save"), "");
         answers(
                 List.of("nft", "list", "chains"),
@@ -283,7 +283,7 @@ final class HostDoctorTest {
                 	}
                 }
                 """);
-        warns("firewall", "what no rule lets in is dropped");
+        warns("firewall", "incoming traffic is dropped by default");
         host.write("/etc/ufw/ufw.conf", "# at boot\nENABLED=yes\n");
         warns("firewall", "ufw is active");
         answers(List.of("firewall-cmd", "--state"), "running\n");
@@ -294,7 +294,7 @@ final class HostDoctorTest {
     @Test
     void whatOtherInstallersLeftIsNamed() throws Exception {
         host.write("/etc/kubernetes/admin.conf", "x");
-        warns("leftovers", "/etc/kubernetes is there: kubeadm");
+        warns("leftovers", "/etc/kubernetes exists and belongs to kubeadm");
         host.write("/run/docker.sock", "");
         warns("leftovers", "docker");
     }
@@ -302,14 +302,14 @@ final class HostDoctorTest {
     @Test
     void aPackageThatNoSourceHasFails() throws Exception {
         answers(List.of("apt-cache"), "keepalived:\n  Candidate: (none)\n");
-        fails("package keepalived", "no source of apt has it");
+        fails("package keepalived", "no apt source offers it");
     }
 
     @Test
     void aLoadBalancerWithoutNftIsToldWhatItLacks() throws Exception {
         answers(List.of("nft", "--version"), "");
 
-        warns("nft", "there is none");
+        warns("nft", "not installed");
         assertThat(of("nft", "worker")).isEmpty();
     }
 }

@@ -48,7 +48,7 @@ final class TlsProbeTest {
                     });
             assertThatThrownBy(() -> new TlsProbe().at(new Address("127.0.0.1", port)))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("no TLS there");
+                    .hasMessageContaining("the TLS handshake failed");
         }
         assertThatThrownBy(() -> new TlsProbe().at(new Address("127.0.0.1", port)))
                 .hasMessageContaining("refused");

@@ -102,7 +102,7 @@ final class EnrollerTest {
         put(JoinToken.random(new SecureRandom(), List.of(new TestPki().pin())));
         var running = start(enroller());
         await().atMost(DEADLINE)
-                .until(() -> !log.containing("not the controller that made").isEmpty());
+                .until(() -> !log.containing("created by a different controller").isEmpty());
 
         assertThat(controller.begins).hasValue(0);
         assertThat(controller.finishes).hasValue(0);
@@ -118,7 +118,7 @@ final class EnrollerTest {
         assertThat(controller.finishes).hasValue(4);
         assertThat(controller.hostsByKey).hasSize(1);
         assertThat(clock.asked()).hasSize(3);
-        assertThat(log.containing("the next in")).hasSize(3);
+        assertThat(log.containing("retrying in")).hasSize(3);
     }
 
     @Test
@@ -142,7 +142,7 @@ final class EnrollerTest {
         var running = start(enroller());
         await().atMost(DEADLINE).until(() -> controller.finishes.get() >= 3);
         assertThat(running.isDone()).isFalse();
-        assertThat(log.containing("compares the words \"babab\"")).isNotEmpty();
+        assertThat(log.containing("shows the fingerprint \"babab\"")).isNotEmpty();
 
         controller.approved = true;
         var identity = running.get(DEADLINE.toSeconds(), TimeUnit.SECONDS);

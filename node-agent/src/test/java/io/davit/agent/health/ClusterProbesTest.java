@@ -383,7 +383,7 @@ final class ClusterProbesTest {
                                 "apps/deployments",
                                 200,
                                 "{'metadata':{'generation':2}," + whole))
-                .contains("has changed");
+                .contains("was updated");
         assertThat(workload("StatefulSet", "apps/statefulsets", 200, "{'spec':{'replicas':3}}"))
                 .isEqualTo("StatefulSet shop/web has 0 of 3 Pods available");
         assertThat(

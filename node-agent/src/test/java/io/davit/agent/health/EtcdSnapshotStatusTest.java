@@ -41,7 +41,7 @@ final class EtcdSnapshotStatusTest {
             assertThatThrownBy(() -> Etcd.snapshot(wrong))
                     .as(wrong)
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("the snapshot's status");
+                    .hasMessageContaining("the status of the snapshot");
         }
     }
 }

@@ -117,7 +117,7 @@ final class LongListsTest {
 
         assertThat(((ProbeDetails.Workloads) read("workloads", Map.of()).details()).lacking())
                 .hasSize(30)
-                .allMatch(it -> it.why().equals("no node takes it"));
+                .allMatch(it -> it.why().equals("the Pod cannot be scheduled"));
     }
 
     @Test

@@ -49,7 +49,7 @@ final class ProbesTest {
     void anAddressIsTakenWhereAnybodyAnswers() throws Exception {
         var printer = Map.of("address", "198.18.0.90");
         assertThat(read("host", "address-taken", printer).error())
-                .isEqualTo("nobody answers at 198.18.0.90");
+                .isEqualTo("no host responds at 198.18.0.90");
         host.network().stranger("198.18.0.90");
         assertThat(read("host", "address-taken", printer).ok()).isTrue();
     }
@@ -99,7 +99,7 @@ final class ProbesTest {
                                                 false),
                                         new Etcd.Member("7", "", "https://q:2380", "", true))));
         assertThat(read("etcd", "bootstrap-key", Map.of()).error())
-                .isEqualTo("no key /bootstrap/… stands in etcd");
+                .isEqualTo("etcd has no key /bootstrap/…");
         etcdctl("get", "{\"kvs\":[{\"key\":\"L2Jvb3RzdHJhcC94\"}],\"count\":1}");
         assertThat(read("etcd", "bootstrap-key", Map.of()).ok()).isTrue();
     }
@@ -139,7 +139,7 @@ final class ProbesTest {
         assertThat(registered.ok()).isTrue();
         assertThat(read("control-plane", "node-version", at("v1.34.1+k3s1")).ok()).isTrue();
         assertThat(read("control-plane", "node-version", at("v1.34.2+k3s1")).error())
-                .isEqualTo("node w1 runs v1.34.1+k3s1");
+                .isEqualTo("node w1 still runs v1.34.1+k3s1");
         assertThat(read("control-plane", "node-booted", Map.of("name", "w1", "before", "b-1")).ok())
                 .isTrue();
         assertThat(read("control-plane", "node-booted", Map.of("name", "w1", "before", "b-2")).ok())
@@ -190,9 +190,9 @@ final class ProbesTest {
         assertThat(read("etcd", "nothing", Map.of()).error())
                 .isEqualTo("role etcd has no probe \"nothing\"");
         assertThat(read("host", "reaches", Map.of("address", "198.18.0.12")).error())
-                .isEqualTo("arguments [address, port] are needed");
+                .isEqualTo("expected the arguments [address, port]");
         assertThat(read("control-plane", "node-ready", Map.of("name", "--kubeconfig=/x")).error())
-                .isEqualTo("argument name is \"--kubeconfig=/x\"");
+                .isEqualTo("argument name has the invalid value \"--kubeconfig=/x\"");
         assertThat(host.processes().ran()).isEmpty();
     }
 

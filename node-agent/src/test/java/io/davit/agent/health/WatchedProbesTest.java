@@ -70,10 +70,10 @@ final class WatchedProbesTest {
                 .hasMessage("it has no leader");
         assertThatThrownBy(() -> EtcdNumbers.judge(METRICS.replace("2.4576e+04", "2.2e+09")))
                 .hasMessage(
-                        "NOSPACE: its database has 2200000000 bytes, of 2147483648 that it may"
-                                + " have");
+                        "NOSPACE: the etcd database has 2200000000 bytes, and its quota is"
+                                + " 2147483648");
         assertThatThrownBy(() -> EtcdNumbers.judge("etcd_server_has_leader NaN?\n"))
-                .hasMessage("its metrics do not say whether it has a leader");
+                .hasMessage("the metrics of etcd do not say whether it has a leader");
     }
 
     @Test

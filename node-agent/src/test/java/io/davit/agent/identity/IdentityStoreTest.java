@@ -66,11 +66,13 @@ final class IdentityStoreTest {
         store().save(identity);
         assertThat(store().load(new Machine("bbbb", "1111-2222")))
                 .isEqualTo(
-                        new Found.Stale(identity.hostId(), "its machine-id was aaaa and is bbbb"));
+                        new Found.Stale(
+                                identity.hostId(), "the machine-id changed from aaaa to bbbb"));
         assertThat(store().load(new Machine("aaaa", "3333")))
                 .isEqualTo(
                         new Found.Stale(
-                                identity.hostId(), "its product UUID was 1111-2222 and is 3333"));
+                                identity.hostId(),
+                                "the product UUID changed from 1111-2222 to 3333"));
     }
 
     @Test
@@ -147,8 +149,8 @@ final class IdentityStoreTest {
         Instant late = Instant.now().plus(Duration.ofDays(400));
         assertThat(identity.whyNotValid(Instant.now())).isEmpty();
         assertThat(identity.whyNotValid(late).orElseThrow())
-                .contains("its clock says " + late)
-                .contains("ended at");
+                .contains("the host's clock says " + late)
+                .contains("expired at");
         assertThat(identity.whyNotValid(Instant.EPOCH).orElseThrow()).contains("set the clock");
     }
 

@@ -41,14 +41,17 @@ final class ControllerTrustTest {
     @Test
     void refusesAnotherControllerUnderAPin() {
         var other = new TestPki();
-        refused(pinned, other.controllerChain(other.controller()), "not the controller that made");
+        refused(
+                pinned,
+                other.controllerChain(other.controller()),
+                "created by a different controller");
     }
 
     @Test
     void refusesALeafThatOnlyShowsThePinnedRoot() {
         var other = new TestPki();
         var forged = List.of(other.controllerChain(other.controller()).getFirst(), pki.root());
-        refused(pinned, forged, "does not lead to a trusted root");
+        refused(pinned, forged, "is not signed by a trusted CA");
     }
 
     @Test
@@ -58,7 +61,7 @@ final class ControllerTrustTest {
                 ControllerTrust.pinned(
                         List.of(Keys.pin(leaf.certificate().getPublicKey())),
                         InstantSource.fixed(NOW));
-        refused(onLeaf, pki.controllerChain(leaf), "not that of a CA");
+        refused(onLeaf, pki.controllerChain(leaf), "is not a CA certificate");
     }
 
     @Test
@@ -72,7 +75,7 @@ final class ControllerTrustTest {
                                 KeyPurposeId.id_kp_serverAuth,
                                 NOW.minus(day),
                                 NOW.plus(day))),
-                "not named spiffe://davit/controller");
+                "not issued to spiffe://davit/controller");
         refused(
                 pinned,
                 pki.controllerChain(
@@ -81,7 +84,7 @@ final class ControllerTrustTest {
                                 KeyPurposeId.id_kp_clientAuth,
                                 NOW.minus(day),
                                 NOW.plus(day))),
-                "not for serverAuth");
+                "not valid for server authentication");
     }
 
     @Test
@@ -105,10 +108,7 @@ final class ControllerTrustTest {
                         List.of(pki.root()), InstantSource.fixed(NOW), CheckedChain.none());
         check(trust, pki.controllerChain(pki.controller()));
         var other = new TestPki();
-        refused(
-                trust,
-                other.controllerChain(other.controller()),
-                "does not lead to a trusted root");
+        refused(trust, other.controllerChain(other.controller()), "is not signed by a trusted CA");
     }
 
     /** While roots are replaced a chain leads to both. */
@@ -133,12 +133,12 @@ final class ControllerTrustTest {
         refused(
                 ControllerTrust.bundle(List.of(new TestPki().root()), clock, CheckedChain.none()),
                 chain,
-                "does not lead to a trusted root");
+                "is not signed by a trusted CA");
     }
 
     @Test
     void refusesARootThatPresentsItself() {
-        refused(pinned, List.of(pki.root()), "a CA's certificate as its own");
+        refused(pinned, List.of(pki.root()), "a CA certificate as its server certificate");
     }
 
     private static void check(ControllerTrust trust, List<X509Certificate> chain)

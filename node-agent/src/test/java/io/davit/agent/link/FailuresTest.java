@@ -17,9 +17,10 @@ final class FailuresTest {
                 .isEqualTo("Connection refused: /198.18.0.2:7443");
         assertThat(why(new NoRouteToHostException("No route to host")))
                 .isEqualTo("No route to host");
-        assertThat(why(new UnknownHostException("ctl"))).isEqualTo("its name cannot be resolved");
+        assertThat(why(new UnknownHostException("ctl")))
+                .isEqualTo("the controller's name cannot be resolved");
         assertThat(why(new RuntimeException(new CertificateException("odd"))))
-                .isEqualTo("its certificate is refused: odd");
+                .isEqualTo("the controller's certificate is rejected: odd");
     }
 
     @Test

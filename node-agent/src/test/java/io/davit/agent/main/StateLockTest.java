@@ -19,7 +19,7 @@ final class StateLockTest {
         Path state = folder.resolve("agent");
         try (var _ = AgentMain.lock(state)) {
             assertThatThrownBy(() -> AgentMain.lock(state))
-                    .hasMessageContaining("stop it first: systemctl stop davit-agent");
+                    .hasMessageContaining("run `systemctl stop davit-agent` first");
         }
         AgentMain.lock(state).close();
     }

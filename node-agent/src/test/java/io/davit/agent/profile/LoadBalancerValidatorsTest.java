@@ -196,6 +196,6 @@ final class LoadBalancerValidatorsTest {
     @Test
     void aBlockThatDoesNotEndIsRefused() {
         assertThatThrownBy(() -> keepalived("global_defs {\n"))
-                .hasMessage("block global_defs does not end");
+                .hasMessage("block global_defs has no closing brace");
     }
 }

@@ -303,7 +303,7 @@ final class SessionTest {
         controller.welcomesToHoldBack.set(6);
         thread.start();
         passUntil(() -> welcomes.get() == 1);
-        var lines = log.containing("no session with the controller");
+        var lines = log.containing("not connected to the controller");
         assertThat(lines).hasSizeGreaterThanOrEqualTo(6);
         assertThat(lines.getFirst()).contains("UNAVAILABLE: not now").contains("attempt 1");
         assertThat(lines.get(5)).contains("attempt 6");
@@ -330,7 +330,7 @@ final class SessionTest {
         hold();
         until(() -> heartbeatPauses().size() == 1);
         clock.pass(Duration.ofSeconds(36));
-        until(() -> !log.containing("nothing was heard of it").isEmpty());
+        until(() -> !log.containing("the controller sent nothing for").isEmpty());
         passUntil(() -> welcomes.get() == 2);
     }
 
@@ -343,7 +343,7 @@ final class SessionTest {
         newToken.set(true);
         passUntil(running::isDone);
         assertThat(running.get(1, TimeUnit.SECONDS)).isTrue();
-        assertThat(log.containing("enrolling anew")).hasSize(1);
+        assertThat(log.containing("enrolling again")).hasSize(1);
     }
 
     /** Its authorities were replaced while this host was away, or a backup brought older ones. */
@@ -357,7 +357,7 @@ final class SessionTest {
                     return true;
                 });
         passUntil(refused::isDone);
-        assertThat(log.containing("a new token is there, enrolling anew")).hasSize(1);
+        assertThat(log.containing("found a new token, enrolling again")).hasSize(1);
     }
 
     @Test
@@ -386,7 +386,7 @@ final class SessionTest {
                                     // the test is over
                                 }
                             });
-            until(() -> !log.containing("its certificate is refused").isEmpty());
+            until(() -> !log.containing("certificate is rejected").isEmpty());
             assertThat(other.sessions).isEmpty();
             attempt.interrupt();
             attempt.join(DEADLINE);
@@ -396,9 +396,9 @@ final class SessionTest {
 
     @Test
     void aWelcomeOfAnEpochThatIsNotObeyedEndsTheSession() {
-        engine.otherController = Optional.of("epoch 7 was obeyed from another controller");
+        engine.otherController = Optional.of("another controller has already used epoch 7");
         thread.start();
-        passUntil(() -> !log.containing("epoch 7 was obeyed from another controller").isEmpty());
+        passUntil(() -> !log.containing("another controller has already used epoch 7").isEmpty());
         assertThat(welcomes).hasValue(0);
         assertThat(engine.inventoryKey).isEmpty();
     }
@@ -415,7 +415,7 @@ final class SessionTest {
     void aWelcomeForAnotherHostEndsTheSession() {
         controller.hostsByKey.put("other", HostId.random(new SecureRandom()));
         thread.start();
-        passUntil(() -> !log.containing("it welcomes host").isEmpty());
+        passUntil(() -> !log.containing("the controller addressed host").isEmpty());
         assertThat(welcomes).hasValue(0);
     }
 
@@ -525,7 +525,7 @@ final class SessionTest {
         assertThatThrownBy(() -> asked.get(DEADLINE.toSeconds(), TimeUnit.SECONDS))
                 .cause()
                 .isInstanceOf(java.io.IOException.class)
-                .hasMessage("the controller knows of no such step: no step");
+                .hasMessage("the controller does not know this step: no step");
     }
 
     @Test
@@ -535,7 +535,7 @@ final class SessionTest {
         Path file = Files.write(directory.resolve("blob"), content);
         var head = BlobHead.newBuilder().setName("one").setSizeBytes(content.length).build();
         var sent = new AtomicLong();
-        assertThatThrownBy(() -> put(head, file, sent)).hasMessageContaining("no session");
+        assertThatThrownBy(() -> put(head, file, sent)).hasMessageContaining("not connected");
         hold();
 
         put(head, file, sent);
@@ -570,7 +570,7 @@ final class SessionTest {
         controller.breakArtifactAfter = 20_000;
         String sha256 = Digests.sha256Hex(content);
         assertThatThrownBy(() -> engine.ports.artifacts().open(sha256, 0))
-                .hasMessageContaining("no session");
+                .hasMessageContaining("not connected");
         hold();
 
         byte[] first;

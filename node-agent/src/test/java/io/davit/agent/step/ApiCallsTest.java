@@ -126,7 +126,7 @@ final class ApiCallsTest {
         add("web", 250, new Pod("Running", false, 7_000));
         add("zombie", 1, new Pod("Failed", true, 0));
 
-        assertThat(drain().getChanged().getWhat()).contains("250 Pods moved");
+        assertThat(drain().getChanged().getWhat()).contains("250 Pods evicted");
         assertThat(sent()).filteredOn(it -> it.path().startsWith("/api/v1/pods?")).hasSize(4);
         assertThat(act("node-delete", Map.of()).hasChanged()).isTrue();
 
@@ -138,7 +138,7 @@ final class ApiCallsTest {
     void usesSmallerPagesForLargePods() throws Exception {
         add("large", 20, new Pod("Running", false, 1 << 20));
 
-        assertThat(drain().getChanged().getWhat()).contains("20 Pods moved");
+        assertThat(drain().getChanged().getWhat()).contains("20 Pods evicted");
     }
 
     @Test
@@ -158,7 +158,7 @@ final class ApiCallsTest {
                                 ? Optional.of(new Answer(410, "{}"))
                                 : Optional.empty();
 
-        assertThat(drain().getChanged().getWhat()).contains("150 Pods moved");
+        assertThat(drain().getChanged().getWhat()).contains("150 Pods evicted");
         assertThat(expired).isTrue();
         assertThat(sent()).filteredOn(it -> it.method().equals("POST")).hasSize(150);
     }
@@ -172,7 +172,7 @@ final class ApiCallsTest {
         fault = it -> failed.add(it) ? Optional.of(new Answer(status, "{}")) : Optional.empty();
 
         assertThat(act("node-cordon", Map.of("by", "prod")).hasChanged()).isTrue();
-        assertThat(drain().getChanged().getWhat()).contains("2 Pods moved");
+        assertThat(drain().getChanged().getWhat()).contains("2 Pods evicted");
         assertThat(act("node-delete", Map.of()).hasChanged()).isTrue();
         assertThat(pods).isEmpty();
     }

@@ -126,7 +126,7 @@ final class AptGetTest {
         assertThat(harness.one(prepare("etcd")).hasChanged()).isTrue();
 
         assertThat(told())
-                .contains("cannot make user etcd yet: /etc/passwd is held by another program");
+                .contains("cannot create user etcd yet: /etc/passwd is held by another program");
     }
 
     @Test
@@ -135,7 +135,7 @@ final class AptGetTest {
 
         assertThat(install().getChanged().getWhat())
                 .startsWith(
-                        "installed haproxy 2.6.12-1, passing over a source of apt: E: The"
+                        "installed haproxy 2.6.12-1, skipping an apt source: E: The"
                                 + " repository")
                 .contains("vendor.example.test");
     }
@@ -163,7 +163,9 @@ final class AptGetTest {
                 refused("Reading...\nE: Unable to locate package haproxy\n"));
 
         assertThat(install().getFailed().getWhy())
-                .startsWith("cannot install haproxy: E: Unable to locate package haproxy; a source")
+                .startsWith(
+                        "cannot install haproxy: E: Unable to locate package haproxy; apt skipped a"
+                                + " source")
                 .contains("vendor.example.test");
     }
 

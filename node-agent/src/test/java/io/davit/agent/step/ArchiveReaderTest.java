@@ -71,14 +71,14 @@ final class ArchiveReaderTest {
 
     @Test
     void anArchiveWithoutARequiredMemberIsRefused() {
-        refused("it has no etcd", tar -> file(tar, "d/etcdutl", 0755));
+        refused("the archive does not contain etcd", tar -> file(tar, "d/etcdutl", 0755));
     }
 
     @Test
     void namesThatLeadOutsideAreRefused() {
-        refused("leads outside", tar -> file(tar, "/usr/bin/etcd", 0755));
-        refused("leads outside", tar -> file(tar, "../etcd", 0755));
-        refused("leads outside", tar -> file(tar, "d/../../etcd", 0755));
+        refused("points outside the archive", tar -> file(tar, "/usr/bin/etcd", 0755));
+        refused("points outside the archive", tar -> file(tar, "../etcd", 0755));
+        refused("points outside the archive", tar -> file(tar, "d/../../etcd", 0755));
     }
 
     @Test
@@ -90,7 +90,7 @@ final class ArchiveReaderTest {
                         TarConstants.LF_CHR,
                         TarConstants.LF_FIFO)) {
             refused(
-                    "its etcd is not a plain file",
+                    "the entry etcd is not a regular file",
                     tar -> {
                         var entry = new TarArchiveEntry("d/etcd", type);
                         entry.setLinkName("/etc/shadow");
@@ -110,7 +110,7 @@ final class ArchiveReaderTest {
                     file(tar, "e/etcd", 0755);
                 });
         refused(
-                "at most 1000 are allowed",
+                "the limit is 1000",
                 tar -> {
                     var entry = new TarArchiveEntry("d/etcd");
                     entry.setSize(1_001);

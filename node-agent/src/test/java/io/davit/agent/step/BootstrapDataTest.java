@@ -90,7 +90,7 @@ final class BootstrapDataTest {
     void nothingBeginsWhileSecretsAreEncryptedAnew() throws Exception {
         encryption("reencrypt_active");
         assertThat(run("admit-next-token").getBlocked().getWhy())
-                .isEqualTo("k3s secrets-encrypt is under way on s2 (reencrypt_active)");
+                .isEqualTo("k3s secrets-encrypt is in progress on s2 (reencrypt_active)");
         assertThat(harness.host.datastore().keys()).containsExactly(FIRST);
         encryption("reencrypt_finished");
         assertThat(run("admit-next-token").hasChanged()).isTrue();
@@ -100,7 +100,7 @@ final class BootstrapDataTest {
     void nothingGoesWhileTheTokenOfThisHostDoesNotOpenIt() throws Exception {
         token("token", "another");
         assertThat(run("refuse-earlier-tokens").getBlocked().getWhy())
-                .contains("does not open k3s' bootstrap data", FIRST);
+                .contains("cannot decrypt the K3s bootstrap data", FIRST);
         assertThat(run("admit-next-token").hasBlocked()).isTrue();
         assertThat(harness.host.datastore().keys()).containsExactly(FIRST);
 
@@ -130,9 +130,9 @@ final class BootstrapDataTest {
 
         assertThat(run("take-restored-datastore").getChanged().getWhat())
                 .isEqualTo(
-                        "k3s' bootstrap data opens with its token of today; removed keys that are"
-                                + " not in the datastore; k3s' bootstrap data opens with its token"
-                                + " of today only");
+                        "the current token can decrypt the K3s bootstrap data; removed keys that"
+                            + " are not in the datastore; only the current token can decrypt the"
+                            + " K3s bootstrap data now");
         assertThat(harness.host.datastore().keys()).containsExactly(BootstrapData.key(NEXT));
         var files = harness.host.system().files();
         assertThat(files.status(cred + "encryption-config.json")).isEmpty();
@@ -146,7 +146,7 @@ final class BootstrapDataTest {
         token("token", "another");
         token("next-token", "a third");
         assertThat(run("take-restored-datastore").getBlocked().getWhy())
-                .contains("does not open k3s' bootstrap data", FIRST);
+                .contains("cannot decrypt the K3s bootstrap data", FIRST);
         assertThat(harness.host.datastore().keys()).containsExactly(FIRST);
     }
 

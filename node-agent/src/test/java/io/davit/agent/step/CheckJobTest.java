@@ -118,6 +118,6 @@ class CheckJobTest {
     void aCronJobThatIsNotThereIsNamed() throws Exception {
         api.answer("GET " + BATCH + "cronjobs/smoke", 404, "{}");
 
-        assertThat(run().getBlocked().getWhy()).contains("there is no CronJob shop/smoke");
+        assertThat(run().getBlocked().getWhy()).contains("CronJob shop/smoke does not exist");
     }
 }

@@ -114,7 +114,7 @@ final class EngineTest {
 
         assertThat(outcomes).hasSize(2);
         assertThat(outcomes.get(1).getFailed().getWhy())
-                .isEqualTo("cannot write \"no.such-slot\": role etcd has no such slot");
+                .isEqualTo("cannot write \"no.such-slot\": role etcd has no such file");
         assertThat(harness.host.exists("/etc/etcd/pki/ca.crt")).isFalse();
     }
 
@@ -177,8 +177,8 @@ final class EngineTest {
 
         assertThat(harness.engine().epochId()).isEqualTo(mine);
         assertThat(harness.engine().epoch(7, other))
-                .hasValueSatisfying(
-                        why -> assertThat(why).contains("epoch 7 was obeyed from another"));
+                .hasValueSatisfying(why ->
+                        assertThat(why).contains("another controller has already used epoch 7"));
         assertThat(harness.engine().epoch(7, "")).isPresent();
         assertThat(code(batch.toBuilder().setOperationSequence(0).setEpochId(other).build()))
                 .isEqualTo("other_controller");
@@ -276,7 +276,7 @@ final class EngineTest {
                 .startsWith("cancelled: probe host.reaches: ");
         assertThat(harness.next().getOutcome().getRetry().getWhy())
                 .as("what waited is answered")
-                .isEqualTo("cancelled: before it began");
+                .isEqualTo("cancelled: the step had not started");
         assertThat(harness.run(prepare("host"))).hasSize(1);
         assertThat(harness.host.exists("/etc/etcd/pki")).isFalse();
     }
@@ -304,7 +304,7 @@ final class EngineTest {
 
         assertThat(outcome.getFailed().getWhy())
                 .isEqualTo(
-                        "cannot wait any longer for host: probe host.reaches: connect timed out:"
+                        "stopped waiting for host: probe host.reaches: connect timed out:"
                                 + " firewall? after 30 s");
         assertThat(harness.progress)
                 .anyMatch(told ->
@@ -342,7 +342,9 @@ final class EngineTest {
         assertThat(harness.engine().submit(harness.batch("op-y", prepare("etcd"))))
                 .isInstanceOfSatisfying(
                         BatchAnswer.Refused.class,
-                        refused -> assertThat(refused.why()).contains("starts anew once it can"));
+                        refused ->
+                                assertThat(refused.why())
+                                        .contains("restarts when it can write its journal again"));
     }
 
     @Test
@@ -445,6 +447,6 @@ final class EngineTest {
                         refused ->
                                 assertThat(refused.why())
                                         .contains("a listener's fault")
-                                        .contains("start the agent again"));
+                                        .contains("restart the agent"));
     }
 }

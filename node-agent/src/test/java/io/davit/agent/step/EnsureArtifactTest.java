@@ -38,7 +38,7 @@ final class EnsureArtifactTest {
     void anArchivesProgramsAreUnpackedAndLinked() throws Exception {
         Step step = harness.etcd("3.5.16", "etcdutl", "README.md");
 
-        assertThat(harness.one(step).getChanged().getWhat()).isEqualTo("placed etcd 3.5.16");
+        assertThat(harness.one(step).getChanged().getWhat()).isEqualTo("installed etcd 3.5.16");
 
         assertThat(harness.host.files().list(dir(step)))
                 .containsExactly("etcd", "etcdctl", "etcdutl");
@@ -151,8 +151,7 @@ final class EnsureArtifactTest {
 
         Outcome outcome = harness.one(harness.etcd("3.5.16"));
 
-        assertThat(outcome.getBlocked().getWhy())
-                .contains("not ours: path /usr/local/bin/etcdctl exists");
+        assertThat(outcome.getBlocked().getWhy()).contains("path /usr/local/bin/etcdctl exists");
         assertThat(harness.offsets).isEmpty();
     }
 
@@ -200,8 +199,9 @@ final class EnsureArtifactTest {
                         ended ->
                                 assertThat(ended.outcome().getBlocked().getWhy())
                                         .isEqualTo(
-                                                "cannot fetch etcd 3.5.16: 511 MiB are free below"
-                                                        + " /opt/davit/artifacts, 512 are needed"));
+                                                "cannot fetch etcd 3.5.16: 511 MiB are free in"
+                                                        + " /opt/davit/artifacts, but 512 MiB are"
+                                                        + " needed"));
     }
 
     /** The harness's host with 511 MiB left. */

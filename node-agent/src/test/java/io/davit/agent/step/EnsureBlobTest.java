@@ -116,7 +116,8 @@ final class EnsureBlobTest {
         assertThat(outcome.getChanged().getWhat())
                 .as("%s", outcome)
                 .isEqualTo(
-                        "made /var/lib/etcd/%s of snapshot 20261123-160501-k7qm".formatted(NEXT));
+                        "created /var/lib/etcd/%s from snapshot 20261123-160501-k7qm"
+                                .formatted(NEXT));
         assertThat(directories()).containsExactly(FORMER, NEXT);
         assertThat(restored)
                 .startsWith("/usr/local/bin/etcdutl", "snapshot", "restore")
@@ -185,9 +186,12 @@ final class EnsureBlobTest {
             var parameters = parameters();
             parameters.put(bad.getKey(), bad.getValue());
             assertThat(harness.one(step(parameters)).getFailed().getWhy())
-                    .endsWith("its %s is not what the profile allows".formatted(bad.getKey()));
+                    .endsWith(
+                            "the parameter %s has a value that the agent does not allow"
+                                    .formatted(bad.getKey()));
         }
-        assertThat(harness.one(step(Map.of())).getFailed().getWhy()).contains("are needed");
+        assertThat(harness.one(step(Map.of())).getFailed().getWhy())
+                .contains("expected the parameters");
         assertThat(directories()).containsExactly(FORMER);
     }
 }

@@ -108,7 +108,7 @@ final class EnsureCertificateTest {
 
         var check = harness.engine().check(List.of(step)).getFirst();
 
-        assertThat(check.getWouldChange().getChange()).contains("it ends at");
+        assertThat(check.getWouldChange().getChange()).contains("it expires at");
     }
 
     @Test
@@ -128,7 +128,7 @@ final class EnsureCertificateTest {
     void aCertificateOfSomebodyElseIsNotReplaced() throws Exception {
         harness.host.write(CERTIFICATE, "theirs");
         assertThat(harness.one(harness.certificate("etcd.server")).getBlocked().getWhy())
-                .contains("not ours");
+                .contains("was not made by Davit");
         assertThat(harness.host.read(CERTIFICATE)).isEqualTo("theirs");
     }
 }

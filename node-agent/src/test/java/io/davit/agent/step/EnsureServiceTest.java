@@ -68,8 +68,8 @@ final class EnsureServiceTest {
 
         assertThat(harness.one(service(true, false)).getFailed().getWhy())
                 .isEqualTo(
-                        "stale, plan again: etcd would be restarted for etcd.config, which the plan"
-                                + " did not know");
+                        "the plan is out of date: etcd would be restarted for etcd.config, which"
+                                + " was not in the plan");
         assertThat(harness.host.systemd().calls()).doesNotContain("restart etcd");
     }
 
@@ -174,7 +174,9 @@ final class EnsureServiceTest {
         Outcome outcome = harness.one(allowingDowntime(service(true, false, "etcd.config")));
 
         assertThat(outcome.getBlocked().getWhy())
-                .isEqualTo("cannot restart etcd: 1 of 3 voters would serve, 2 are needed");
+                .isEqualTo(
+                        "cannot restart etcd: 1 of 3 voting members would be available, but quorum"
+                                + " needs 2");
         assertThat(harness.host.systemd().calls()).doesNotContain("restart etcd");
     }
 
@@ -247,7 +249,7 @@ final class EnsureServiceTest {
         harness.run(steps[0], steps[1]);
 
         assertThat(harness.one(service(true, false)).getFailed().getWhy())
-                .isEqualTo("cannot start etcd: etcd.ca is not there");
+                .isEqualTo("cannot start etcd: etcd.ca does not exist");
     }
 
     @Test
@@ -258,7 +260,7 @@ final class EnsureServiceTest {
 
         Outcome outcome = harness.one(service(true, true));
 
-        assertThat(outcome.getFailed().getWhy()).contains("its data directory is not there");
+        assertThat(outcome.getFailed().getWhy()).contains("its data directory is missing");
         assertThat(outcome.getFailed().getLogLinesList()).containsExactly("the last line of etcd");
     }
 
@@ -271,7 +273,7 @@ final class EnsureServiceTest {
         Outcome outcome = harness.one(service(true, false));
 
         assertThat(outcome.getBlocked().getWhy())
-                .contains("not ours")
+                .contains("was not made by Davit")
                 .contains("/lib/systemd/system/etcd.service");
         assertThat(harness.host.exists("/etc/systemd/system/etcd.service")).isFalse();
     }

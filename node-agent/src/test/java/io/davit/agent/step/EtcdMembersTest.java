@@ -189,7 +189,7 @@ final class EtcdMembersTest {
                                         Map.of("others", OWN + "," + SECOND + "," + THIRD))
                                 .getBlocked()
                                 .getWhy())
-                .contains("etcd has no member " + SECOND);
+                .contains(SECOND + " is no longer an etcd member");
         assertThat(told).isEmpty();
     }
 
@@ -198,7 +198,7 @@ final class EtcdMembersTest {
         var learner = is(SECOND, "");
         learner.learner = true;
         assertThat(does("member-promote", SECOND, Map.of()).getBlocked().getWhy())
-                .isEqualTo("its etcd has not joined within 180 s");
+                .isEqualTo("the new etcd member did not join within 180 s");
         learner.name = name(SECOND);
         refusals = 1;
         assertThat(does("member-promote", SECOND, Map.of()).hasChanged()).isTrue();
@@ -224,7 +224,7 @@ final class EtcdMembersTest {
         is(SECOND, name(SECOND));
         is(THIRD, name(THIRD)).serves = false;
         assertThat(does("member-remove", SECOND, Map.of()).getBlocked().getWhy())
-                .endsWith("1 of 2 voters would serve, 2 are needed");
+                .endsWith("1 of 2 voting members would be available, but quorum needs 2");
         assertThat(told).isEmpty();
         assertThat(does("member-remove", THIRD, Map.of()).hasChanged())
                 .as("who is lost is not needed")
@@ -238,7 +238,7 @@ final class EtcdMembersTest {
 
         assertThat(does("downgrade-enable", Map.of("to", "3.5")).getFailed())
                 .asString()
-                .contains("member 2 still have the form of 3.6");
+                .contains("member 2 is still in the format of 3.6");
         slow.storage = "3.5.0";
 
         assertThat(does("downgrade-enable", Map.of("to", "3.5")).hasChanged()).isTrue();

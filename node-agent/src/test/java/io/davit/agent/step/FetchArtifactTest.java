@@ -54,7 +54,7 @@ final class FetchArtifactTest {
         harness.run(prepare("worker"), before);
 
         assertThat(harness.one(fetching(next)).getChanged().getWhat())
-                .isEqualTo("fetched k3s v1.34.1+k3s1, not in place yet");
+                .isEqualTo("downloaded k3s v1.34.1+k3s1; not installed yet");
 
         assertThat(harness.host.files().linkTarget(PROGRAM)).contains(file(before));
         assertThat(harness.host.read(file(next))).isEqualTo("k3s v1.34.1+k3s1");

@@ -108,7 +108,8 @@ final class KeptVolumesTest {
         remove("worker", false);
         harness.host.write("/var/lib/rancher/k3s/server/db/state.db", "theirs");
 
-        assertThat(harness.one(prepare("worker")).getBlocked().getWhy()).contains("not ours");
+        assertThat(harness.one(prepare("worker")).getBlocked().getWhy())
+                .contains("was not made by Davit");
     }
 
     @Test

@@ -191,7 +191,9 @@ final class LeftoversTest {
         var outcome = harness.one(remove(DataDisposal.DATA_DISPOSAL_DESTROY));
 
         assertThat(outcome.getRetry().getWhy())
-                .isEqualTo("cannot remove role worker: network interface cni0 is there again");
+                .isEqualTo(
+                        "cannot remove role worker: network interface cni0 reappeared after it was"
+                                + " deleted");
     }
 
     private static Finished links(String name) {
@@ -214,7 +216,7 @@ final class LeftoversTest {
         var outcome = harness.one(remove(DataDisposal.DATA_DISPOSAL_DESTROY));
 
         assertThat(outcome.getBlocked().getWhy())
-                .contains("/var/lib/kubelet/their-disk is a mount point below /var/lib/kubelet");
+                .contains("/var/lib/kubelet/their-disk is a mount point inside /var/lib/kubelet");
         assertThat(harness.host.tree()).isEqualTo(before);
         assertThat(ran("kill")).isEmpty();
     }

@@ -262,7 +262,8 @@ final class LoadBalancerTest {
         Step reload = service("load-balancer.haproxy-config");
 
         assertThat(harness.one(reload).getFailed().getWhy())
-                .startsWith("cannot reload haproxy, which goes on with what it had");
+                .startsWith(
+                        "cannot reload haproxy, which keeps running with its old configuration");
         assertThat(inventory().getUnits(0).getStartedWithMap())
                 .containsEntry("load-balancer.haproxy-config", Digests.sha256Hex(config(100)))
                 .containsEntry("template", inventory().getUnits(0).getInputsNowOrThrow("template"));
@@ -296,7 +297,7 @@ final class LoadBalancerTest {
         Outcome outcome = harness.one(writeConfig(config(2), Digests.sha256Hex(config(1))));
 
         assertThat(outcome.getFailed().getWhy())
-                .contains("/usr/sbin/haproxy refuses it")
+                .contains("/usr/sbin/haproxy rejects the configuration")
                 .contains("unknown keyword");
         assertThat(harness.host.read(CONFIG)).isEqualTo(config(1));
         assertThat(harness.host.transientUnits().judged())
@@ -335,10 +336,10 @@ final class LoadBalancerTest {
         haproxy.sessions("s1", 2);
         assertThat(harness.one(action("lb-drain", "s1")).getChanged().getWhat())
                 .as("watches do not end, and are not waited for")
-                .contains("not settled after 5 s");
+                .contains("still in progress after 5 s");
         haproxy.sessions("s1", 0);
         assertThat(harness.one(action("lb-drain", "s1")).getChanged().getWhat())
-                .doesNotContain("not settled");
+                .doesNotContain("still in progress");
 
         haproxy.answer("set server k3s/s9 state drain", "No such server.\n\n");
         assertThat(harness.one(action("lb-drain", "s9")).getFailed().getWhy())

@@ -297,7 +297,8 @@ class NodeActionsTest {
                         Map.entry("node-label", Map.of("labels-and-taints", "a=b;")),
                         Map.entry("node-delete", Map.<String, String>of()))) {
             var outcome = act(action.getKey(), action.getValue());
-            assertThat(outcome.getFailed().getWhy()).startsWith("stale, plan again: node w1 is");
+            assertThat(outcome.getFailed().getWhy())
+                    .startsWith("the plan is out of date: node w1 was re-created");
         }
         assertThat(harness.host.kubeApi().sent()).extracting(Request::method).containsOnly("GET");
     }
@@ -393,7 +394,7 @@ class NodeActionsTest {
         server.pod("log", ",\"ownerReferences\":[{\"kind\":\"DaemonSet\",\"controller\":true}]");
         server.pod("static", ",\"annotations\":{\"kubernetes.io/config.mirror\":\"x\"}");
 
-        assertThat(drain(false).getChanged().getWhat()).contains("drained w1: 2 Pods moved");
+        assertThat(drain(false).getChanged().getWhat()).contains("drained w1: 2 Pods evicted");
 
         assertThat(server.pods).containsOnlyKeys("default/log", "default/static");
         assertThat(server.deleted).isEmpty();
@@ -409,7 +410,7 @@ class NodeActionsTest {
 
         assertThat(outcome.getBlocked().getWhy())
                 .contains("cannot drain w1 within 60 s: 1 Pods are left, default/web-2")
-                .contains("held by PodDisruptionBudget web");
+                .contains("blocked by PodDisruptionBudget web");
         assertThat(outcome.getBlocked().getRemedy()).contains("--force-drain");
         assertThat(server.pods).containsOnlyKeys("default/web-2");
     }
@@ -425,7 +426,7 @@ class NodeActionsTest {
 
         assertThat(outcome.getRetry().getWhy())
                 .startsWith("cancelled: 1 Pods are left, default/web-2")
-                .contains("held by PodDisruptionBudget web");
+                .contains("blocked by PodDisruptionBudget web");
         assertThat(server.evictions).as("asked before it was cancelled").isEqualTo(1);
         assertThat(server.mark).isEqualTo("prod");
     }
@@ -446,7 +447,7 @@ class NodeActionsTest {
         server.pod("by-hand", "");
         server.owned("web-1");
         assertThat(drain(false).getBlocked().getWhy())
-                .contains("nobody would start default/by-hand anew");
+                .contains("no controller manages default/by-hand");
         assertThat(server.pods).hasSize(2);
         assertThat(drain(true).hasChanged()).isTrue();
         assertThat(server.pods).isEmpty();
@@ -461,8 +462,10 @@ class NodeActionsTest {
         server.budgets.put("default/web-2", "web");
 
         assertThat(drain(false).getChanged().getWhat())
-                .contains("2 Pods moved; 2 are still ending and end with its role")
-                .contains("its kubelet is silent");
+                .contains(
+                        "2 Pods evicted; 2 are still terminating and will be killed when K3s is"
+                                + " removed")
+                .contains("the kubelet does not respond");
 
         assertThat(server.deleted)
                 .as("a budget guards nothing there")
@@ -487,8 +490,10 @@ class NodeActionsTest {
     void withForceAPodThatDoesNotEndInTimeIsLeftToTheRemoval() throws Exception {
         server.owned("hangs");
         server.ending("default/hangs");
-        assertThat(drain(false).getBlocked().getWhy()).contains("default/hangs: they are ending");
-        assertThat(drain(true).getChanged().getWhat()).contains("since their time is over");
+        assertThat(drain(false).getBlocked().getWhy())
+                .contains("default/hangs: they are terminating");
+        assertThat(drain(true).getChanged().getWhat())
+                .contains("because their grace period is over");
     }
 
     @Test
@@ -501,8 +506,8 @@ class NodeActionsTest {
 
         assertThat(outcome.getBlocked().getWhy())
                 .isEqualTo(
-                        "cannot drain w1: PodDisruptionBudget default/db never lets db-0 go, since"
-                                + " it wants 1 of 1 Pods");
+                        "cannot drain w1: PodDisruptionBudget default/db can never allow the"
+                                + " eviction of db-0, because it requires 1 of 1 Pods");
         assertThat(server.evictions).isLessThan(70);
     }
 
@@ -545,7 +550,7 @@ class NodeActionsTest {
         server.pod("alone", "");
 
         assertThat(evictHeldPod("skip").getChanged().getWhat())
-                .contains("2 stay: default/alone, default/web-2");
+                .contains("2 remain: default/alone, default/web-2");
         assertThat(server.pods).containsOnlyKeys("default/alone", "default/web-2");
     }
 

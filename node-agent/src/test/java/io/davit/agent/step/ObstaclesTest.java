@@ -79,7 +79,7 @@ final class ObstaclesTest {
         assertThat(of("worker")).isEmpty();
 
         harness.host.write("/etc/sysconfig/k3s-agent", "K3S_TOKEN='old'\n");
-        says("worker", "/etc/sysconfig/k3s-agent sets K3S_TOKEN", "take that line out");
+        says("worker", "/etc/sysconfig/k3s-agent sets K3S_TOKEN", "remove that line");
     }
 
     /** What one host alone needs may lie beside Davit's configuration, but not what joins it. */
@@ -90,18 +90,21 @@ final class ObstaclesTest {
 
         String folder = "/etc/systemd/system/k3s-agent.service.d";
         harness.host.write(folder + "/override.conf", "[Service]\nExecStart=\n");
-        says("worker", folder + " was not made by Davit", "then systemctl restart k3s-agent");
+        says("worker", folder + " was not made by Davit", "then run `systemctl restart k3s-agent`");
         harness.host.files().delete(folder + "/override.conf");
 
         harness.host.write("/etc/default/k3s-agent", "K3S_URL=https://192.0.2.1:6443\n");
-        says("worker", "/etc/default/k3s-agent sets K3S_URL", "then systemctl restart k3s-agent");
+        says(
+                "worker",
+                "/etc/default/k3s-agent sets K3S_URL",
+                "then run `systemctl restart k3s-agent`");
         harness.host.files().delete("/etc/default/k3s-agent");
 
         String own = "/etc/rancher/k3s/config.yaml.d/90-own.yaml";
         harness.host.write(own, "node-external-ip: 192.0.2.7\nnode-label+: [a=b]\n");
         assertThat(of("worker")).isEmpty();
         harness.host.write(own, "node-external-ip: 192.0.2.7\nserver: https://192.0.2.1:6443\n");
-        says("worker", own + " sets server", "take that key out");
+        says("worker", own + " sets server", "remove that key");
         harness.host.files().delete(own);
 
         String containerd = "/var/lib/rancher/k3s/agent/etc/containerd/";
@@ -114,7 +117,7 @@ final class ObstaclesTest {
     @Test
     void anotherConfigurationForHaproxyIsOneToo() throws Exception {
         harness.host.write("/etc/default/haproxy", "CONFIG=/etc/haproxy/mine.cfg\n");
-        says("load-balancer", "/etc/default/haproxy sets CONFIG", "take that line out");
+        says("load-balancer", "/etc/default/haproxy sets CONFIG", "remove that line");
     }
 
     @Test
@@ -133,7 +136,10 @@ final class ObstaclesTest {
         assertThat(of("worker")).isEmpty();
 
         harness.host.write("/etc/cni/net.d/05-old.conflist", "{\"type\": \"cilium-cni\"}");
-        says("worker", "left /etc/cni/net.d/05-old.conflist", "rm -r /etc/cni/net.d/05-old");
+        says(
+                "worker",
+                "left the CNI configuration /etc/cni/net.d/05-old.conflist",
+                "rm -r /etc/cni/net.d/05-old");
         assertThat(harness.one(prepare("worker")).hasChanged()).isTrue();
     }
 
@@ -163,7 +169,7 @@ final class ObstaclesTest {
         says(
                 "control-plane",
                 "memory",
-                "add \"cgroup_enable=memory cgroup_memory=1\" to the one line of"
+                "add \"cgroup_enable=memory cgroup_memory=1\" to the kernel command line in"
                         + " /boot/firmware/cmdline.txt");
         harness.host.write("/sys/fs/cgroup/cgroup.controllers", "cpuset cpu io memory pids\n");
         assertThat(of("worker")).isEmpty();

@@ -160,7 +160,8 @@ final class PackageAndActionTest {
                                     .getWouldChange()
                                     .getChange())
                     .isEqualTo(
-                            "would install haproxy 2.6.12-1 from the packages held for debian-12"
+                            "would install haproxy 2.6.12-1 from the controller's OS packages for"
+                                    + " debian-12"
                                     + " (would fetch %d bytes)".formatted(set.length));
 
             harness.one(held(set, "debian-12"));
@@ -194,7 +195,7 @@ final class PackageAndActionTest {
         try (var harness = harness()) {
             byte[] good = set("Packages");
             assertThat(harness.one(held(good, "debian-13")).getFailed().getWhy())
-                    .contains("for debian-13 amd64, this host is debian-12 amd64");
+                    .contains("for debian-13 amd64, but this host runs debian-12 amd64");
             for (String name : List.of("etc/cron.d/x", "install.sh", "source.list")) {
                 byte[] bad = set("Packages", name);
                 harness.published.put(Digests.sha256Hex(bad), bad);
@@ -369,7 +370,7 @@ final class PackageAndActionTest {
             assertThat(harness.one(run("http", Map.of("path", "good"))).getChanged().getWhat())
                     .isEqualTo("ran http: yes");
             assertThat(harness.one(run("http", Map.of("path", "bad"))).getFailed().getWhy())
-                    .isEqualTo("cannot run http: it answered 503");
+                    .isEqualTo("cannot run http: the service answered 503");
         } finally {
             server.stop(0);
         }

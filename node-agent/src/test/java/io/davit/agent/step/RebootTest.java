@@ -79,7 +79,7 @@ final class RebootTest {
         harness.restart();
 
         assertThat(harness.next().getOutcome().getRetry().getWhy())
-                .isEqualTo("the agent was stopped while it was to reboot");
+                .isEqualTo("the agent was stopped while trying to reboot");
     }
 
     /** A message that came late must not end the boot that it never knew. */
@@ -87,7 +87,7 @@ final class RebootTest {
     void nothingHappensInAnyOtherBoot() throws Exception {
         assertThat(harness.one(reboot(AFTER, 60)).hasUnchanged()).isTrue();
         assertThat(harness.one(reboot("", 60)).getFailed().getWhy())
-                .isEqualTo("cannot reboot: \"\" is no id of a boot");
+                .isEqualTo("cannot reboot: \"\" is not a valid boot ID");
         assertThat(asked()).isEmpty();
     }
 
@@ -101,7 +101,7 @@ final class RebootTest {
                 .startsWith("cannot reboot: ")
                 .contains("Access denied");
         var held = harness.one(reboot(BEFORE, 60)).getBlocked();
-        assertThat(held.getWhy()).isEqualTo("it has not shut down within 60 s");
+        assertThat(held.getWhy()).isEqualTo("the host did not shut down within 60 s");
         assertThat(held.getRemedy()).contains("systemd-inhibit --list");
     }
 
@@ -129,7 +129,9 @@ final class RebootTest {
                                         : new Finished(1, "", "deadline exceeded"));
 
         assertThat(harness.one(reboot(BEFORE, 60)).getBlocked().getWhy())
-                .isEqualTo("cannot restart etcd: 0 of 3 voters would serve, 2 are needed");
+                .isEqualTo(
+                        "cannot restart etcd: 0 of 3 voting members would be available, but quorum"
+                                + " needs 2");
         assertThat(asked()).hasSize(before);
     }
 
@@ -144,9 +146,10 @@ final class RebootTest {
 
         harness.host.write("/proc/sys/kernel/osrelease", "6.1.0-27-amd64\n");
         assertThat(because())
-                .containsExactly("the modules of the running kernel, 6.1.0-27-amd64, are gone");
+                .containsExactly(
+                        "the modules of the running kernel 6.1.0-27-amd64 have been removed");
         harness.host.write("/run/reboot-required", "*** System restart required ***\n");
-        assertThat(because()).contains("/run/reboot-required is there");
+        assertThat(because()).contains("/run/reboot-required exists");
         harness.host.write("/run/reboot-required.pkgs", "libc6\nlinux-base\nlibc6\n");
         assertThat(because()).startsWith("libc6", "linux-base").hasSize(3);
     }

@@ -77,7 +77,7 @@ final class RoleTest {
 
         assertThat(outcome.getBlocked().getWhy())
                 .isEqualTo(
-                        "cannot prepare control-plane: not ours: path /var/lib/rancher exists and"
+                        "cannot prepare control-plane: path /var/lib/rancher exists and"
                                 + " was not made by Davit");
         assertThat(harness.host.tree()).isEqualTo(before);
         assertThat(inventory("worker").getObstaclesList())
@@ -296,7 +296,7 @@ final class RoleTest {
         Outcome outcome = harness.one(remove("etcd", DataDisposal.DATA_DISPOSAL_DESTROY));
 
         assertThat(outcome.getBlocked().getWhy())
-                .contains("/var/lib/etcd/other-disk is a mount point below /var/lib/etcd");
+                .contains("/var/lib/etcd/other-disk is a mount point inside /var/lib/etcd");
         assertThat(harness.host.tree()).isEqualTo(before);
     }
 
@@ -320,6 +320,6 @@ final class RoleTest {
                         harness.one(remove("etcd", DataDisposal.DATA_DISPOSAL_UNSPECIFIED))
                                 .getFailed()
                                 .getWhy())
-                .contains("neither KEEP nor DESTROY");
+                .contains("does not say whether to keep or destroy its data");
     }
 }

@@ -166,7 +166,7 @@ final class StoreBlobTest {
 
         members(OWN);
         answers.put("get", "Error: context deadline exceeded");
-        assertThat(snapshot().getFailed().getWhy()).contains("answers no linearizable read");
+        assertThat(snapshot().getFailed().getWhy()).contains("cannot serve a linearizable read");
         assertThat(taken).isEmpty();
         assertNothingLies();
     }
@@ -216,12 +216,12 @@ final class StoreBlobTest {
         answers.put(
                 "snapshot status",
                 "{\"hash\":1,\"revision\":51,\"totalKey\":61,\"totalSize\":20480}");
-        assertThat(snapshot().getFailed().getWhy()).contains("it holds revision 51");
+        assertThat(snapshot().getFailed().getWhy()).contains("the snapshot has revision 51");
 
         answers.put(
                 "snapshot status",
                 "{\"hash\":1,\"revision\":49,\"totalKey\":61,\"totalSize\":20480}");
-        assertThat(snapshot().getFailed().getWhy()).contains("it holds revision 49");
+        assertThat(snapshot().getFailed().getWhy()).contains("the snapshot has revision 49");
         assertThat(taken).isEmpty();
         assertNothingLies();
     }
@@ -263,16 +263,17 @@ final class StoreBlobTest {
                 (head, file, deadline, sent) -> {
                     throw new BlobSink.RefusedException("no room", true);
                 };
-        assertThat(snapshot().getBlocked().getRemedy()).isEqualTo("make room on its host");
+        assertThat(snapshot().getBlocked().getRemedy())
+                .isEqualTo("free up disk space on the controller host");
         assertNothingLies();
     }
 
     @Test
     void aNameIsNoPath() throws Exception {
         assertThat(harness.one(step("snapshot", "../one")).getFailed().getWhy())
-                .contains("\"../one\": its name is not");
+                .contains("\"../one\": its name does not match");
         assertThat(harness.one(step("journal", "one")).getFailed().getWhy())
-                .contains("role etcd has no such blob");
+                .contains("role etcd has no such upload");
         assertNothingLies();
     }
 
@@ -300,7 +301,7 @@ final class StoreBlobTest {
         StepResult result = harness.next();
 
         assertThat(result.getOutcome().getRetry().getWhy())
-                .isEqualTo("the agent was stopped while it was to make blob snapshot");
+                .isEqualTo("the agent was stopped while trying to create snapshot");
         assertNothingLies();
     }
 }

@@ -67,7 +67,7 @@ final class WriteFileTest {
 
         assertThat(outcome.getBlocked().getWhy())
                 .isEqualTo(
-                        "cannot write etcd.config: not ours: path /etc/etcd/etcd.yaml exists and"
+                        "cannot write etcd.config: path /etc/etcd/etcd.yaml exists and"
                                 + " was not made by Davit");
         assertThat(outcome.getBlocked().getRemedy()).isNotEmpty();
         assertThat(harness.host.read(CONFIG)).isEqualTo("mine");
@@ -98,7 +98,7 @@ final class WriteFileTest {
                                 etcdConfig("new", 200),
                                 Digests.sha256Hex(etcdConfig("new", 100))));
         assertThat(stale.getFailed().getStale()).isTrue();
-        assertThat(stale.getFailed().getWhy()).startsWith("stale, plan again: cannot write");
+        assertThat(stale.getFailed().getWhy()).startsWith("the plan is out of date: cannot write");
         assertThat(harness.host.read(CONFIG)).isEqualTo("edited by hand");
 
         Outcome mended =
@@ -130,7 +130,9 @@ final class WriteFileTest {
                                 "etcd.config",
                                 etcdConfig("new", 100),
                                 Digests.sha256Hex("was there")));
-        assertThat(outcome.getFailed().getWhy()).contains("stale").contains("absent");
+        assertThat(outcome.getFailed().getWhy())
+                .contains("the plan is out of date")
+                .contains("absent");
     }
 
     @Test
@@ -169,7 +171,7 @@ final class WriteFileTest {
             assertThat(bare.one(write("etcd", "etcd.ca", bare.ca.pem(), "")).getFailed().getWhy())
                     .isEqualTo(
                             "cannot write etcd.ca: directory /etc/etcd/pki does not exist;"
-                                    + " PrepareRole makes it");
+                                    + " apply again to create it");
         }
     }
 
@@ -228,7 +230,7 @@ final class WriteFileTest {
                         harness.one(write("control-plane", "control-plane.token", TOKEN, ""))
                                 .getRetry()
                                 .getWhy())
-                .contains("the inventory key is not known yet");
+                .contains("has not sent the key for secret digests yet");
         assertThat(harness.host.exists("/etc/rancher/k3s/token")).isFalse();
     }
 
@@ -249,7 +251,7 @@ final class WriteFileTest {
                                 .setAttempt(2)
                                 .build());
 
-        assertThat(outcome.getBlocked().getWhy()).contains("written only once");
+        assertThat(outcome.getBlocked().getWhy()).contains("never overwrites this file");
         assertThat(harness.host.read("/var/lib/rancher/k3s/server/tls/server-ca.crt"))
                 .isEqualTo(first);
     }

@@ -253,7 +253,7 @@ final class HostSystemTest {
         assertThat(units.values().stream().map(UnitStatus::activeState))
                 .containsExactly("active", "inactive", "failed");
         assertThatThrownBy(() -> systemd.units(List.of("etcd", "k3s")))
-                .hasMessageContaining("answered 3 units, asked for 2");
+                .hasMessageContaining("returned 3 units; expected 2");
         assertThat(systemd.units(List.of())).isEmpty();
     }
 }

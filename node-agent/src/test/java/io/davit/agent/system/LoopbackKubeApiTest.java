@@ -300,7 +300,7 @@ final class LoopbackKubeApiTest {
     @Test
     void saysWhatIsMissing() throws Exception {
         assertThatThrownBy(() -> api.send(KubeApi.Request.get("/readyz"), DEADLINE))
-                .hasMessage("k3s has not written /etc/rancher/k3s/k3s.yaml yet");
+                .hasMessage("K3s has not written /etc/rancher/k3s/k3s.yaml yet");
         kubeconfig("https://198.18.0.9:6443", ca, admin, sec1(adminKeys));
         assertThatThrownBy(() -> api.send(KubeApi.Request.get("/readyz"), DEADLINE))
                 .hasMessage(

@@ -114,7 +114,7 @@ final class AgentUpgradeTest {
                         order,
                         progress -> {
                             told.add(progress);
-                            if (progress.getDoing().startsWith("changing")) {
+                            if (progress.getDoing().startsWith("switching")) {
                                 seen.add(engine.resting);
                             }
                         });
@@ -196,7 +196,7 @@ final class AgentUpgradeTest {
         }
         assertThat(told.getLast().getRefused().getWhy())
                 .as("the last of them names the field, its value and what it should be")
-                .endsWith("order id is \"a b\", not 1 to 64 letters, digits and hyphens");
+                .endsWith("request ID is \"a b\"; expected 1 to 64 letters, digits and hyphens");
         assertThat(refusal(order().setVersion("0.2.0").setBuild(OWN.build()).build()))
                 .isEqualTo("same_build");
         assertThat(fetchedFrom).isEmpty();
@@ -254,7 +254,7 @@ final class AgentUpgradeTest {
         onTrial(host, OWN.build());
         var agent = agent(host);
         agent.begin();
-        assertThat(engine.resting).contains("on trial");
+        assertThat(engine.resting).contains("has not confirmed");
         assertThat(agent.status().onTrial()).isTrue();
 
         agent.commit(CommitAgent.newBuilder().setBuild(next.build()).build(), told::add);

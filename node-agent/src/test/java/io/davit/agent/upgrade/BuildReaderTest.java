@@ -93,7 +93,7 @@ final class BuildReaderTest {
     @Test
     void aFileThatItsListDoesNotNameOrThatDiffersIsFound() throws IOException {
         Path tree = unpack(tar -> TestBuild.file(tar, "lib/more.jar", "x", 0644));
-        assertThatThrownBy(() -> verify(tree)).hasMessageContaining("lib/more.jar more");
+        assertThatThrownBy(() -> verify(tree)).hasMessageContaining("lib/more.jar unlisted");
         Files.delete(tree.resolve("lib/more.jar"));
         verify(tree);
         Files.writeString(tree.resolve("runtime/bin/java"), "jawa");
@@ -106,10 +106,11 @@ final class BuildReaderTest {
     void anotherBuildOrVersionThanWasOrderedIsFound() throws IOException {
         Path tree = unpack(_ -> {});
         assertThatThrownBy(() -> BuildReader.verify(tree, "0.2.0", "0.2.0-0123456789ab"))
-                .hasMessageContaining("it is build " + build.build());
+                .hasMessageContaining("the archive contains build " + build.build());
         build.files.put("VERSION", "0.1.9\n");
         build.seal();
         Path other = unpack(_ -> {});
-        assertThatThrownBy(() -> verify(other)).hasMessageContaining("its VERSION is 0.1.9");
+        assertThatThrownBy(() -> verify(other))
+                .hasMessageContaining("the file VERSION contains 0.1.9");
     }
 }
