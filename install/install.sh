@@ -1,18 +1,18 @@
 #!/bin/sh
-# Puts Davit's controller, its agent, or both on this machine; or takes them away. Needs nothing from the network.
+# Installs or uninstalls the Davit controller, the agent, or both on this machine. Needs no network access.
 #
 #   install.sh --agent [--controller-address HOST] [--token-file FILE] [--image]
 #   install.sh --controller
 #   install.sh --uninstall [--agent] [--controller] [--purge]
 #
-# --controller-address HOST  where the controller answers; the agent is enabled and started
+# --controller-address HOST  the controller's DNS name or IP address; also enables and starts the agent
 # --token-file FILE          a join token (`davit token create`), copied to /etc/davit/token
-# --image                    for an image that machines will boot from: the agent is enabled and not started. Address and
-#                            token may come with the machine; /etc/machine-id is yours to empty before the image is taken
-# --uninstall                takes programs, units and links away; configuration and state stay
-# --purge                    with --uninstall: configuration, state and the user davit go too
+# --image                    prepares a machine image: enables the agent but does not start it. Each machine can get the
+#                            address and token at boot. Empty /etc/machine-id before you create the image
+# --uninstall                removes the programs, units and links; keeps the configuration and state
+# --purge                    with --uninstall: also removes the configuration, the state and the user davit
 #
-# Running it again changes nothing; with another version it upgrades and restarts what runs.
+# Running the script again changes nothing. With another version, it upgrades Davit and restarts the controller and the agent.
 set -eu
 umask 022
 LC_ALL=C
@@ -67,33 +67,33 @@ main() {
 
 check_options() {
   if [ $uninstall = yes ]; then
-    [ -z "$address$token" ] || usage "--uninstall goes with neither --controller-address nor --token-file"
-    [ $image = no ] || usage "--image does not go with --uninstall"
+    [ -z "$address$token" ] || usage "--uninstall cannot be combined with --controller-address or --token-file"
+    [ $image = no ] || usage "--image cannot be combined with --uninstall"
     [ $agent$controller != nono ] || { agent=yes controller=yes; }
     return
   fi
-  [ $purge = no ] || usage "--purge goes with --uninstall only"
-  [ $agent$controller != nono ] || usage "say what to install: --agent, --controller, or both"
+  [ $purge = no ] || usage "--purge requires --uninstall"
+  [ $agent$controller != nono ] || usage "specify --agent, --controller, or both"
   [ $agent = yes ] || [ -z "$address$token" ] || usage "--controller-address and --token-file go with --agent"
   [ $image = no ] || [ $agent$controller = yesno ] || usage "--image goes with --agent alone"
-  [ $image = no ] || [ -z "$token" ] || usage "--image and --token-file do not go together: whoever has the image would have the token"
+  [ $image = no ] || [ -z "$token" ] || usage "--image and --token-file do not go together: anyone with the image would get the token"
   if [ $image = yes ] && [ -e /var/lib/davit/agent/identity ]; then
-    fail "cannot make this an image: the machine is enrolled, and each copy would have its identity in /var/lib/davit/agent" \
-      "$0 --uninstall --purge, then install with --image"
+    fail "cannot prepare an image: this machine is enrolled, so every copy would share its identity in /var/lib/davit/agent" \
+      "run $0 --uninstall --purge, then install with --image"
   fi
   case $address in
     '') ;;
     *[!A-Za-z0-9.:-]* | -* | .*) fail "cannot use the controller address '$address'" "give a DNS name or an IP address, without a port" ;;
     *:*:*) address="[$address]" ;;
-    *:*) fail "cannot use the controller address '$address': it has a port" "give the host alone; the ports are 7443 and 7444" ;;
+    *:*) fail "cannot use the controller address '$address': it has a port" "leave out the port; the agent uses ports 7443 and 7444" ;;
   esac
   [ -z "$token" ] || [ -r "$token" ] || fail "cannot read the token file $token"
   [ -z "$token" ] || grep -Eqx 'dvt1\.[a-z2-7]{10}\.[A-Za-z0-9_-]{43}\.[A-Za-z0-9_-]{43}(,[A-Za-z0-9_-]{43})?' "$token" ||
-    fail "cannot use the token file $token: there is no token of the form dvt1.<id>.<secret>.<pin> in it" "\`davit token create\` makes one"
+    fail "cannot use the token file $token: it contains no token of the form dvt1.<id>.<secret>.<pin>" "run \`davit token create\` to get a token"
   [ -n "$address" ] || return 0
   case "$(named_controller)" in
     '' | "$address" | "$address:7443") ;;
-    *) fail "cannot set the controller address $address: /etc/davit/agent.conf, or a file of agent.conf.d, names another ($(named_controller))" \
+    *) fail "cannot set the controller address $address: /etc/davit/agent.conf or a file in agent.conf.d sets a different one ($(named_controller))" \
       "edit that file and run: systemctl restart davit-agent" ;;
   esac
 }
@@ -106,9 +106,9 @@ named_controller() {
 check_machine() {
   [ "$(id -u)" = 0 ] || fail "cannot install: root is needed" "sudo $0 …"
   [ "$(uname -s)" = Linux ] || fail "cannot install: this is $(uname -s), and Linux is needed"
-  [ -d /run/systemd/system ] || fail "cannot install: systemd does not run this machine"
+  [ -d /run/systemd/system ] || fail "cannot install: systemd is not the init system of this machine"
   systemd=$(systemctl --version | sed -n '1s/^systemd \([0-9]*\).*/\1/p')
-  [ "${systemd:-0}" -ge 249 ] || fail "cannot install: systemd ${systemd:-?} is too old, 249 is needed"
+  [ "${systemd:-0}" -ge 249 ] || fail "cannot install: systemd ${systemd:-?} is too old; version 249 or newer is required"
 }
 
 # Each would overwrite, and later take away, what the other put here.
@@ -119,18 +119,18 @@ check_no_package() {
 
 no_package() { # PROGRAM
   [ "$(dpkg-query -W -f '${db:Status-Status}' "davit-$1" 2>/dev/null || true)" = installed ] || return 0
-  [ $uninstall = no ] || fail "cannot take the $1 away: the package davit-$1 put it here" "apt-get remove davit-$1    (or purge)"
-  fail "cannot install the $1: the package davit-$1 put it here" \
-    "install the newer package; or first: apt-get remove davit-$1    (configuration and state stay)"
+  [ $uninstall = no ] || fail "cannot uninstall the $1: it was installed by the package davit-$1" "apt-get remove davit-$1    (or purge)"
+  fail "cannot install the $1: it is already installed by the package davit-$1" \
+    "install the newer .deb package, or first run: apt-get remove davit-$1    (keeps the configuration and state)"
 }
 
 check_package() {
   for needed in SHA256SUMS VERSION runtime/bin/java; do
     [ -e "$here/$needed" ] || fail "cannot install: $here/$needed is missing" "unpack the whole archive and run install.sh from its folder"
   done
-  ! is_noexec "$here" || fail "cannot install: nothing can be run in $here, which is mounted noexec" "unpack the archive elsewhere, below /root for one"
-  ! is_noexec /opt || fail "cannot install: /opt is mounted noexec, and Davit's programs go there" \
-    "mount -o remount,exec the file system it is on, and take noexec out of /etc/fstab"
+  ! is_noexec "$here" || fail "cannot install: $here is mounted noexec" "unpack the archive elsewhere, for example in /root"
+  ! is_noexec /opt || fail "cannot install: /opt is mounted noexec, but Davit's programs are installed there" \
+    "remount its file system with mount -o remount,exec, and remove noexec from /etc/fstab"
   wrong=$(cd "$here" && sha256sum --check --quiet SHA256SUMS 2>&1) ||
     fail "cannot install: files differ from SHA256SUMS: $(printf %s "$wrong" | head -n 3 | tr '\n' ' ')" "fetch and unpack the archive again"
   [ $agent = no ] || check_starts agent/bin/davit-agent version
@@ -184,7 +184,7 @@ put_file() { # FROM TO MODE
 put_link() { # TARGET LINK
   if [ "$(readlink "$2" || true)" != "$1" ]; then
     if [ -e "$2" ] && [ ! -L "$2" ]; then
-      fail "cannot link $2: a file that is not Davit's is there" "move it away"
+      fail "cannot link $2: the file exists and does not belong to Davit" "move or delete the file"
     fi
     make_directory "${2%/*}" 0755
     ln -sfn "$1" "$2.davit-new"
@@ -223,7 +223,7 @@ put_program() { # PROGRAM
 install_agent() {
   changed=no
   [ ! -e /var/lib/davit/agent/switch/pending ] ||
-    fail "cannot install the agent: an upgrade of it is under way" "journalctl -fu davit-agent-switch shows its end, in two minutes at most"
+    fail "cannot install the agent: an agent upgrade is in progress" "wait up to two minutes; journalctl -fu davit-agent-switch shows the progress"
   put_program agent
   agent_directories
   put_switch
@@ -276,7 +276,7 @@ put_address() {
 put_token() {
   [ -n "$token" ] || return 0
   if [ -e "/var/lib/davit/agent/identity" ]; then
-    say "This host is enrolled already: the token is not needed and not copied."
+    say "This host is already enrolled, so the token was not copied."
     return 0
   fi
   [ "$(readlink -f "$token")" != "$(readlink -f "/etc/davit/token")" ] || return 0
@@ -287,8 +287,8 @@ put_token() {
 start_agent() {
   if [ $image = yes ]; then
     systemctl is-enabled --quiet davit-agent.service || systemctl --quiet enable davit-agent.service
-    say "The agent $version is installed and starts with the machines that boot from this image." \
-      "Next: empty /etc/machine-id, shut down, take the image."
+    say "The agent $version is installed. It starts on each machine that boots from this image." \
+      "Next: empty /etc/machine-id, shut down the machine, and create the image."
     return 0
   fi
   if [ -z "$(named_controller)" ]; then
@@ -299,14 +299,14 @@ start_agent() {
   systemctl is-enabled --quiet davit-agent.service || systemctl --quiet enable davit-agent.service
   if ! systemctl is-active --quiet davit-agent.service; then
     systemctl start davit-agent.service
-    say "The agent $version is installed and runs."
+    say "The agent $version is installed and running."
   elif [ $changed = yes ]; then
     systemctl restart davit-agent.service
     say "The agent $version is installed and was restarted."
   else
-    say "The agent $version is installed and runs already: nothing was changed."
+    say "The agent $version is already installed and running; nothing was changed."
   fi
-  say "Next: journalctl -fu davit-agent    and, where you use davit: davit hosts"
+  say "Next: run 'davit hosts' to see this host. If it is missing, run 'journalctl -u davit-agent' here."
 }
 
 # ---- controller ----
@@ -395,12 +395,12 @@ uninstall() {
   [ $purge = no ] || purge_state
   remove_empty_directories
   if [ $purge = no ]; then
-    say "Davit's programs are gone. Configuration and state stay in /etc/davit and /var/lib/davit; --purge removes them too."
+    say "Davit's programs were removed. The configuration and state remain in /etc/davit and /var/lib/davit; --purge removes them too."
   else
-    say "Davit is gone."
+    say "Davit was removed."
   fi
   if [ -d "/opt/davit/artifacts" ]; then
-    say "/opt/davit/artifacts stays: services on this host run from there (take the host out of its cluster first: out of the file, and davit apply)."
+    say "/opt/davit/artifacts was kept, because cluster services on this host run from it. To remove them, remove the host from the spec and run davit apply."
   fi
 }
 
@@ -424,8 +424,8 @@ purge_state() {
     rm -f "/etc/davit/agent.conf" "/etc/davit/token"
     rm -rf /etc/davit/agent.conf.d
     if grep -qs '"role"' /var/lib/davit/agent/ledger; then
-      say "Roles of a cluster are on this host. Their services go on, and /var/lib/davit/agent stays: it has the list of what is theirs." \
-        "To end them install the agent again and remove the host from its cluster; or, for good: rm -rf /var/lib/davit/agent"
+      say "This host still belongs to a cluster. Its services keep running, and /var/lib/davit/agent was kept, because it lists their files." \
+        "To remove the services, install the agent again and remove the host from its cluster. To keep them without Davit, run: rm -rf /var/lib/davit/agent"
     else
       rm -rf "/var/lib/davit/agent"
     fi

@@ -1,7 +1,7 @@
 #cloud-config
-# For machines whose image knows nothing of Davit: the package davit-agent is installed at the first boot. In place of @CONTROLLER@ comes
-# the controller's DNS name or address, in place of @TOKEN@ the token of `davit token create`, in place of @URL@ where the package
-# lies (https://, or file:// on the machine), in place of @SHA256@ its line in SHA256SUMS.
+# For machines whose image does not contain Davit: installs the package davit-agent at the first boot. Replace @CONTROLLER@ with the
+# controller's DNS name or address, @TOKEN@ with a token from `davit token create`, @URL@ with the package's location
+# (https://, or file:// on the machine), and @SHA256@ with its checksum from SHA256SUMS.
 write_files:
   - path: /etc/davit/agent.conf.d/controller.conf
     owner: root:root

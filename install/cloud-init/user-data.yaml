@@ -1,7 +1,7 @@
 #cloud-config
-# For machines whose image has Davit's agent (install.sh --agent --image, or the package davit-agent). In place of @CONTROLLER@ comes
-# the controller's DNS name or address, in place of @TOKEN@ the token of `davit token create`, which also says by which key the
-# controller is recognised.
+# For machines whose image contains the Davit agent (install.sh --agent --image, or the package davit-agent). Replace @CONTROLLER@ with
+# the controller's DNS name or address, and @TOKEN@ with a token from `davit token create`. The token also identifies the
+# controller's key.
 write_files:
   - path: /etc/davit/agent.conf.d/controller.conf
     owner: root:root

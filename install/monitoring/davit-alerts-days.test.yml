@@ -18,7 +18,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", severity: warning}
             exp_annotations:
-              summary: "The newest snapshot of the etcd of cluster prod is more than 8 days old."
+              summary: "The newest etcd snapshot of cluster prod is more than 8 days old."
               runbook: docs/alerts.md#davitetcdsnapshotold
       - eval_time: 205h
         alertname: DavitEtcdSnapshotOld
@@ -39,7 +39,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", severity: warning}
             exp_annotations:
-              summary: "For 6 hours no new snapshot of the etcd of cluster prod has come to the second place."
+              summary: "The newest etcd snapshot of cluster prod has had no off-site copy for 6 hours."
               runbook: docs/alerts.md#davitetcdsnapshotnotcopied
       - eval_time: 11h
         alertname: DavitEtcdSnapshotNotCopied
@@ -58,7 +58,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", severity: warning}
             exp_annotations:
-              summary: "For days no snapshot of the etcd of cluster prod could be restored for trial."
+              summary: "No etcd snapshot of cluster prod has passed a test restore for several days."
               runbook: docs/alerts.md#davitetcdsnapshotuntried
       - eval_time: 92h
         alertname: DavitEtcdSnapshotUntried

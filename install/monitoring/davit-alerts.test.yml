@@ -16,7 +16,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "davit", instance: "127.0.0.1:7446", severity: critical}
             exp_annotations:
-              summary: "The Davit controller does not answer; clusters go on without it, and nobody watches them."
+              summary: "The Davit controller does not respond. Clusters keep running, but Davit is not monitoring them."
               runbook: docs/alerts.md#davitcontrollerdown
       - eval_time: 6m
         alertname: DavitControllerDown
@@ -31,7 +31,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "davit", severity: critical}
             exp_annotations:
-              summary: "The Davit controller does not answer; clusters go on without it, and nobody watches them."
+              summary: "The Davit controller does not respond. Clusters keep running, but Davit is not monitoring them."
               runbook: docs/alerts.md#davitcontrollerdown
   # a host goes away and comes back
   - interval: 15s
@@ -50,7 +50,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", host: "e1", severity: warning}
             exp_annotations:
-              summary: "No report comes from host e1 of cluster prod."
+              summary: "Davit receives no health reports from host e1 of cluster prod."
               runbook: docs/alerts.md#davithostaway
       - eval_time: 6m
         alertname: DavitHostAway
@@ -87,14 +87,14 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", severity: warning}
             exp_annotations:
-              summary: "Not every etcd member of cluster prod serves: only 2 do."
+              summary: "An etcd member of cluster prod is unhealthy. Healthy members: 2."
               runbook: docs/alerts.md#davitmemberdown
       - eval_time: 3m
         alertname: DavitQuorumAtRisk
         exp_alerts:
           - exp_labels: {cluster: "prod", severity: critical}
             exp_annotations:
-              summary: "etcd of cluster prod may lose no further member."
+              summary: "etcd of cluster prod loses quorum if one more member fails."
               runbook: docs/alerts.md#davitquorumatrisk
       - eval_time: 3m
         alertname: DavitQuorumLost
@@ -103,7 +103,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", severity: critical}
             exp_annotations:
-              summary: "etcd of cluster prod has no quorum: nothing can be changed in it."
+              summary: "etcd of cluster prod has lost quorum, so the cluster accepts no changes."
               runbook: docs/alerts.md#davitquorumlost
       - eval_time: 6m
         alertname: DavitQuorumAtRisk
@@ -186,7 +186,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", severity: warning}
             exp_annotations:
-              summary: "Not every k3s server of cluster prod is ready: only 2 are."
+              summary: "A K3s server of cluster prod is not ready. Ready servers: 2."
               runbook: docs/alerts.md#davitserverdown
       - eval_time: 6m
         alertname: DavitServerDown
@@ -207,7 +207,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", severity: warning}
             exp_annotations:
-              summary: "Not every worker of cluster prod is well: only 2 are."
+              summary: "A worker of cluster prod is unhealthy. Healthy workers: 2."
               runbook: docs/alerts.md#davitworkerdown
       - eval_time: 6m
         alertname: DavitWorkerDown
@@ -264,7 +264,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", host: "e1", role: "load-balancer", severity: warning}
             exp_annotations:
-              summary: "The load balancer on host e1 of cluster prod does not do what it is for."
+              summary: "The load balancer on host e1 of cluster prod is unhealthy."
               runbook: docs/alerts.md#davitloadbalancerdown
       - eval_time: 6m
         alertname: DavitLoadBalancerDown
@@ -311,7 +311,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", host: "e1", role: "etcd", slot: "etcd.peer", severity: warning}
             exp_annotations:
-              summary: "Certificate etcd.peer of host e1 in cluster prod ends in less than 14 days."
+              summary: "Certificate etcd.peer of host e1 in cluster prod expires in less than 14 days."
               runbook: docs/alerts.md#davitcertificateends
   # a file is edited by hand, and put right by an operation; another host stays as applied
   - interval: 15s
@@ -332,7 +332,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", host: "e1", severity: warning}
             exp_annotations:
-              summary: "Host e1 of cluster prod is not as it was applied, in 2 things."
+              summary: "Host e1 of cluster prod has drifted from the applied configuration. Differences: 2."
               runbook: docs/alerts.md#davitdrift
       - eval_time: 6m15s
         alertname: DavitDrift
@@ -363,7 +363,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", severity: warning}
             exp_annotations:
-              summary: "An operation has been acting on cluster prod for more than an hour."
+              summary: "An operation has been running on cluster prod for more than an hour."
               runbook: docs/alerts.md#davitoperationstuck
   # an operation that was paused until its window opened is not stuck
   - interval: 1m
@@ -400,7 +400,7 @@ tests:
         exp_alerts:
           - exp_labels: {cluster: "prod", state: "needs_attention", severity: warning}
             exp_annotations:
-              summary: "The newest operation on cluster prod is needs_attention: somebody has to look."
+              summary: "The newest operation on cluster prod is needs_attention and needs attention."
               runbook: docs/alerts.md#davitoperationneedsperson
       - eval_time: 30m
         alertname: DavitOperationNeedsPerson

@@ -10,7 +10,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The Davit controller does not answer; clusters go on without it, and nobody watches them."
+          summary: "The Davit controller does not respond. Clusters keep running, but Davit is not monitoring them."
           runbook: docs/alerts.md#davitcontrollerdown
       - alert: DavitHostAway
         expr: davit_cluster_host_up == 0
@@ -18,7 +18,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "No report comes from host {{ $labels.host }} of cluster {{ $labels.cluster }}."
+          summary: "Davit receives no health reports from host {{ $labels.host }} of cluster {{ $labels.cluster }}."
           runbook: docs/alerts.md#davithostaway
       - alert: DavitQuorumLost
         expr: davit_cluster_etcd_members_spare < 0 unless on (cluster) davit_cluster_operation_running == 1
@@ -26,7 +26,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "etcd of cluster {{ $labels.cluster }} has no quorum: nothing can be changed in it."
+          summary: "etcd of cluster {{ $labels.cluster }} has lost quorum, so the cluster accepts no changes."
           runbook: docs/alerts.md#davitquorumlost
       - alert: DavitQuorumAtRisk
         expr: davit_cluster_etcd_members_spare == 0 and on (cluster) davit_cluster_etcd_members > 2 unless on (cluster) davit_cluster_operation_running == 1
@@ -34,7 +34,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "etcd of cluster {{ $labels.cluster }} may lose no further member."
+          summary: "etcd of cluster {{ $labels.cluster }} loses quorum if one more member fails."
           runbook: docs/alerts.md#davitquorumatrisk
       - alert: DavitMemberDown
         expr: davit_cluster_etcd_members_ok < davit_cluster_etcd_members unless on (cluster) davit_cluster_operation_running == 1
@@ -42,7 +42,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Not every etcd member of cluster {{ $labels.cluster }} serves: only {{ $value }} do."
+          summary: "An etcd member of cluster {{ $labels.cluster }} is unhealthy. Healthy members: {{ $value }}."
           runbook: docs/alerts.md#davitmemberdown
       - alert: DavitServerDown
         expr: davit_cluster_servers_ok < davit_cluster_servers unless on (cluster) davit_cluster_operation_running == 1
@@ -50,7 +50,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Not every k3s server of cluster {{ $labels.cluster }} is ready: only {{ $value }} are."
+          summary: "A K3s server of cluster {{ $labels.cluster }} is not ready. Ready servers: {{ $value }}."
           runbook: docs/alerts.md#davitserverdown
       - alert: DavitWorkerDown
         expr: davit_cluster_workers_ok < davit_cluster_workers unless on (cluster) davit_cluster_operation_running == 1
@@ -58,7 +58,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Not every worker of cluster {{ $labels.cluster }} is well: only {{ $value }} are."
+          summary: "A worker of cluster {{ $labels.cluster }} is unhealthy. Healthy workers: {{ $value }}."
           runbook: docs/alerts.md#davitworkerdown
       - alert: DavitNodeNotReady
         expr: max by (cluster, node) (davit_host_node_ready) == 0 unless on (cluster) davit_cluster_operation_running == 1
@@ -82,7 +82,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The load balancer on host {{ $labels.host }} of cluster {{ $labels.cluster }} does not do what it is for."
+          summary: "The load balancer on host {{ $labels.host }} of cluster {{ $labels.cluster }} is unhealthy."
           runbook: docs/alerts.md#davitloadbalancerdown
       - alert: DavitVirtualIpWithoutHolder
         expr: davit_cluster_virtual_ip_holders == 0 unless on (cluster) davit_cluster_operation_running == 1
@@ -106,7 +106,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Certificate {{ $labels.slot }} of host {{ $labels.host }} in cluster {{ $labels.cluster }} ends in less than 14 days."
+          summary: "Certificate {{ $labels.slot }} of host {{ $labels.host }} in cluster {{ $labels.cluster }} expires in less than 14 days."
           runbook: docs/alerts.md#davitcertificateends
       - alert: DavitDrift
         expr: davit_cluster_host_drift > 0 unless on (cluster) davit_cluster_operation_running == 1
@@ -114,7 +114,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Host {{ $labels.host }} of cluster {{ $labels.cluster }} is not as it was applied, in {{ $value }} things."
+          summary: "Host {{ $labels.host }} of cluster {{ $labels.cluster }} has drifted from the applied configuration. Differences: {{ $value }}."
           runbook: docs/alerts.md#davitdrift
       - alert: DavitOperationStuck
         expr: (davit_cluster_operation_running == 1) and (min_over_time(davit_cluster_operation_running[1h]) == 1) and on (cluster) (time() - davit_cluster_operation_started_timestamp_seconds > 3600)
@@ -122,7 +122,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "An operation has been acting on cluster {{ $labels.cluster }} for more than an hour."
+          summary: "An operation has been running on cluster {{ $labels.cluster }} for more than an hour."
           runbook: docs/alerts.md#davitoperationstuck
       - alert: DavitOperationNeedsPerson
         expr: davit_cluster_operation_needs_person == 1
@@ -130,7 +130,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The newest operation on cluster {{ $labels.cluster }} is {{ $labels.state }}: somebody has to look."
+          summary: "The newest operation on cluster {{ $labels.cluster }} is {{ $labels.state }} and needs attention."
           runbook: docs/alerts.md#davitoperationneedsperson
       - alert: DavitDiskNearlyFull
         expr: davit_host_filesystem_free_bytes / davit_host_filesystem_size_bytes < 0.1
@@ -170,7 +170,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The newest snapshot of the etcd of cluster {{ $labels.cluster }} is more than 8 days old."
+          summary: "The newest etcd snapshot of cluster {{ $labels.cluster }} is more than 8 days old."
           runbook: docs/alerts.md#davitetcdsnapshotold
       - alert: DavitEtcdSnapshotNotCopied
         expr: davit_etcd_snapshot_last_success_timestamp_seconds > davit_etcd_snapshot_copy_last_success_timestamp_seconds
@@ -178,7 +178,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "For 6 hours no new snapshot of the etcd of cluster {{ $labels.cluster }} has come to the second place."
+          summary: "The newest etcd snapshot of cluster {{ $labels.cluster }} has had no off-site copy for 6 hours."
           runbook: docs/alerts.md#davitetcdsnapshotnotcopied
       - alert: DavitEtcdSnapshotUntried
         expr: time() - davit_etcd_snapshot_trial_last_success_timestamp_seconds > 3 * 86400
@@ -186,5 +186,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "For days no snapshot of the etcd of cluster {{ $labels.cluster }} could be restored for trial."
+          summary: "No etcd snapshot of cluster {{ $labels.cluster }} has passed a test restore for several days."
           runbook: docs/alerts.md#davitetcdsnapshotuntried

@@ -19,7 +19,7 @@ scrape_configs:
     static_configs:
       - targets: ["127.0.0.1:7446"]
 
-  # Each host, by a page of its own; one that is away answers 503, and its up is 0.
+  # Each host has its own page; an offline host answers 503, and its up metric is 0.
   - job_name: davit-hosts
     scheme: https
     honor_labels: true
