@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "apply",
         description =
-                "Create or update a cluster so that it matches the spec, and show the progress."
+                "Create or update a cluster to match its spec. Shows the progress."
                         + " Ctrl-C detaches; the operation continues on the controller.",
         footerHeading = "%nExamples:%n",
         footer = {

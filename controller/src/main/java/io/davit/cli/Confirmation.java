@@ -20,21 +20,20 @@ final class Confirmation {
     }
 
     /**
-     * Whether a plan may be carried out that a person sees whole, unless they have said {@code
-     * --yes}.
+     * Shows a plan and returns true if the user approves it, at the prompt or with {@code --yes}.
      *
      * @param word what a person types to approve
      * @param what they approve: "hosts reboot"
      */
-    static boolean ofPlan(Output out, Plan plan, boolean yes, String word, String what) {
+    static boolean ofPlan(
+            Output out, Plan plan, boolean verbose, boolean yes, String word, String what) {
         if (yes) {
-            tell(out, plan, true);
+            tell(out, plan, verbose);
             return true;
         }
         return approved(
                 out,
-                // The impact is repeated, so that it is on the screen next to the prompt.
-                (PlanText.of(plan) + "\n" + PlanText.impact(plan)).stripTrailing(),
+                PlanText.of(plan, verbose).stripTrailing(),
                 word,
                 "approval is required (" + what + ")",
                 "review the plan above, then run the command again with --yes");

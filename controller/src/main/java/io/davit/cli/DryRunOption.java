@@ -18,10 +18,10 @@ final class DryRunOption {
     }
 
     /** Prints the plan of an answer that needs approval, and returns the exit code. */
-    static int show(ChangeResponse answer, Output out) {
+    static int show(ChangeResponse answer, Output out, boolean verbose) {
         out.show(
                 ClusterChange.withDeprecatedFields(answer),
-                () -> out.line(PlanText.of(answer.getNeedsApproval()).stripTrailing()));
+                () -> out.line(PlanText.of(answer.getNeedsApproval(), verbose).stripTrailing()));
         return ExitCode.CHANGES;
     }
 }

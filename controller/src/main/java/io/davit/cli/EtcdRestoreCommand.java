@@ -79,11 +79,16 @@ final class EtcdRestoreCommand implements Callable<Integer> {
         var answer = ask(controller, "");
         if (answer.hasNeedsApproval()) {
             if (dryRun.isRequested()) {
-                return DryRunOption.show(answer, out);
+                return DryRunOption.show(answer, out, start.verbose());
             }
             Plan plan = answer.getNeedsApproval();
             if (!Confirmation.ofPlan(
-                    out, plan, yes, plan.getCluster(), "the restore discards newer data")) {
+                    out,
+                    plan,
+                    start.verbose(),
+                    yes,
+                    plan.getCluster(),
+                    "the restore discards newer data")) {
                 return ExitCode.FAILED;
             }
             answer = ask(controller, plan.getDigest());

@@ -84,10 +84,10 @@ final class HostsRebootCommand implements Callable<Integer> {
         var answer = ask(controller, request, "");
         if (answer.hasNeedsApproval()) {
             if (dryRun.isRequested()) {
-                return DryRunOption.show(answer, out);
+                return DryRunOption.show(answer, out, start.verbose());
             }
             Plan plan = answer.getNeedsApproval();
-            if (!Confirmation.ofPlan(out, plan, yes, "yes", "hosts will reboot")) {
+            if (!Confirmation.ofPlan(out, plan, start.verbose(), yes, "yes", "hosts will reboot")) {
                 return ExitCode.FAILED;
             }
             answer = ask(controller, request, plan.getDigest());

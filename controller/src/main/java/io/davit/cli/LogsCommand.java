@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "logs",
         description = {
-            "Print the logs of etcd, K3s, HAProxy or the agent on a host.",
+            "Print a host's etcd, K3s, HAProxy or agent logs.",
             "The agent reads the host's journal, so you need no SSH access. Times are in UTC. Needs"
                     + " the access level maintainer."
         },

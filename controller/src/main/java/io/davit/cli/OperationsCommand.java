@@ -151,7 +151,7 @@ final class OperationsCommand implements Callable<Integer> {
         @Override
         public Integer call() {
             try (Connection connection = Connection.usual()) {
-                return new OperationFollower(output.out(), connection, watch.screen())
+                return new OperationFollower(output.out(), connection, watch.display())
                         .until(operation);
             }
         }

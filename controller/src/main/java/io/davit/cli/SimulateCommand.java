@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "simulate",
         description = {
-            "Show which parts of a cluster would keep working if hosts failed. Reads only the spec;"
+            "Show what keeps working if hosts fail. Reads only the spec;"
                     + " needs no controller and changes nothing.",
             "Without --lose, simulates the failure of each host in turn to find single points of"
                     + " failure."

@@ -17,7 +17,7 @@ final class StartOptions {
     @Mixin private WatchOptions watch = new WatchOptions();
 
     OperationFollower watch(Connection controller, Output out) {
-        return new OperationFollower(out, controller, watch.screen());
+        return new OperationFollower(out, controller, watch.display());
     }
 
     boolean verbose() {

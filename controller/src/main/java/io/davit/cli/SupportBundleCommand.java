@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "support-bundle",
         description = {
-            "Collect status, specs, operations and logs into one archive.",
+            "Collect status, specs and logs into one archive.",
             "The archive contains no keys, tokens or kubeconfigs, and text that looks like a secret"
                     + " is masked. It does contain host names and addresses, so check it before you"
                     + " share it. Logs need the access level maintainer."

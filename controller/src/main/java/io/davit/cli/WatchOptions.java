@@ -49,7 +49,7 @@ final class WatchOptions {
         return verbose;
     }
 
-    OperationFollower.Display screen() {
+    OperationFollower.Display display() {
         return new OperationFollower.Display(
                 TerminalScreen.of(System.getenv(), !withoutColour),
                 verbose,

@@ -13,8 +13,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "why",
         description =
-                "Explain why a host or cluster is unhealthy, or what an operation is waiting for."
-                        + " Shows the error, recent log lines, the likely cause and a remedy.",
+                "Explain why something is unhealthy or waiting. For a host, a cluster or an"
+                        + " operation, shows the error, recent log lines, the likely cause and a"
+                        + " remedy.",
         footerHeading = "%nExamples:%n",
         footer = {"  davit why prod", "  davit why prod/worker-3", "  davit why 3f9a01c2"})
 final class WhyCommand implements Callable<Integer> {

@@ -119,6 +119,13 @@ class KnownCausesTest {
                             "flannel exited: failed to get default interface: Unable to find"
                                     + " default route",
                             "no default route"),
+                    Map.entry(
+                            "1 of 3 voting members would be available, but quorum needs 2",
+                            "a safety check refused"),
+                    Map.entry(
+                            "cannot install haproxy: E: Unable to locate package haproxy; apt"
+                                    + " skipped a source: W: Failed to fetch",
+                            "or its key has expired"),
                     Map.entry("1 voters would serve, 2 needed", "a safety check refused"),
                     Map.entry("no other control-plane host is ready", "a safety check refused"),
                     Map.entry(
