@@ -32,10 +32,11 @@ public final class Answers {
             observer.onError(refused);
             return;
         } catch (RuntimeException failure) {
-            LOG.error("cannot answer a call of {}", Peer.current().name(), failure);
+            LOG.error("cannot handle a call from {}", Peer.current().name(), failure);
             observer.onError(
                     Status.INTERNAL
-                            .withDescription("the controller failed; its log says why")
+                            .withDescription(
+                                    "internal error in the controller; see the controller's log")
                             .asRuntimeException());
             return;
         }

@@ -19,12 +19,12 @@ public final class ClusterRights {
         if (!actor.sees(cluster)) {
             throw Answers.refusal(
                     Status.PERMISSION_DENIED,
-                    "%s has no rights in cluster %s, only in %s"
+                    "%s has no access to cluster %s, only to %s"
                             .formatted(
                                     actor.name(),
                                     Names.printable(cluster),
                                     String.join(", ", new TreeSet<>(actor.clusters()))),
-                    "ask an admin");
+                    "ask an admin for access");
         }
     }
 }

@@ -79,7 +79,11 @@ public final class Gate implements ServerInterceptor {
         String method = call.getMethodDescriptor().getFullMethodName();
         Optional<Peer> identified = PeerIdentity.of(listener, call.getAttributes());
         if (identified.isEmpty()) {
-            return refuse(call, Optional.empty(), Status.UNAUTHENTICATED, "no usable identity");
+            return refuse(
+                    call,
+                    Optional.empty(),
+                    Status.UNAUTHENTICATED,
+                    "the caller has no valid credential");
         }
         Peer peer;
         switch (check(identified.get())) {
@@ -91,7 +95,11 @@ public final class Gate implements ServerInterceptor {
         }
         Optional<Rule> rule = table.find(method).filter(row -> row.peers() == listener);
         if (rule.isEmpty()) {
-            return refuse(call, identified, Status.PERMISSION_DENIED, "no such method here");
+            return refuse(
+                    call,
+                    identified,
+                    Status.PERMISSION_DENIED,
+                    "this port does not serve that method");
         }
         Optional<AccessLevel> needed = rule.get().needed();
         if (needed.isPresent()
@@ -100,7 +108,7 @@ public final class Gate implements ServerInterceptor {
                     call,
                     Optional.of(peer),
                     Status.PERMISSION_DENIED,
-                    "access level %s is needed, %s has %s"
+                    "this requires the access level %s, but %s has the level %s"
                             .formatted(
                                     needed.get().text(),
                                     peer.name(),
@@ -111,7 +119,7 @@ public final class Gate implements ServerInterceptor {
                     call,
                     Optional.of(peer),
                     Status.PERMISSION_DENIED,
-                    "it is about all clusters, and %s has rights in some only"
+                    "this requires access to all clusters, but %s is limited to specific clusters"
                             .formatted(peer.name()));
         }
         if (adopting.isPresent() && !rule.get().whileAdopting()) {
@@ -165,7 +173,7 @@ public final class Gate implements ServerInterceptor {
         if (peer.operator().isPresent() && !calls.enter(peer.serial(), bounded)) {
             guarded.close(
                     Status.RESOURCE_EXHAUSTED.withDescription(
-                            "cannot serve the call: %s has %d open; wait until one ends"
+                            "cannot serve the call: %s already has %d open calls; wait until one finishes"
                                     .formatted(peer.name(), OperatorCalls.SHARE)),
                     new Metadata());
             return new ServerCall.Listener<>() {};
@@ -193,7 +201,7 @@ public final class Gate implements ServerInterceptor {
     private static Status status(Throwable cause) {
         return cause instanceof StatusRuntimeException refusal
                 ? refusal.getStatus()
-                : Status.DEADLINE_EXCEEDED.withDescription("the call took too long");
+                : Status.DEADLINE_EXCEEDED.withDescription("the call timed out");
     }
 
     private <Q, A> ServerCall.Listener<Q> refuse(
@@ -201,7 +209,7 @@ public final class Gate implements ServerInterceptor {
         String method = call.getMethodDescriptor().getFullMethodName();
         call.close(status.withDescription("cannot call " + method + ": " + why), new Metadata());
         Peer known = peer.orElseGet(() -> Peer.unnamed(listener, ""));
-        LOG.warn("denied {} to {} ({}): {}", method, known.name(), known.ip(), why);
+        LOG.warn("denied call {} from {} ({}): {}", method, known.name(), known.ip(), why);
         try {
             changes.denied(
                     listener.name(), new Change(known.actor(), method, known.name(), ""), why);

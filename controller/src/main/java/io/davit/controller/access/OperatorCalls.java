@@ -73,7 +73,7 @@ public final class OperatorCalls {
         call.cancel(
                 Answers.refusal(
                         Status.PERMISSION_DENIED,
-                        "the call was ended: this operator was removed meanwhile"));
+                        "the call was cancelled because this operator has been removed"));
     }
 
     /** When the newest call came with this certificate, if one did since the controller started. */

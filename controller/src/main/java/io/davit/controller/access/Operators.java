@@ -114,14 +114,14 @@ public final class Operators {
         if (level == AccessLevel.ADMIN && !clusters.isEmpty()) {
             throw Answers.refusal(
                     Status.INVALID_ARGUMENT,
-                    "cannot make operator %s: an admin is root on every host, whatever the clusters; make a maintainer, or leave the clusters out"
+                    "cannot create operator %s: an admin has root access to every host and cannot be limited to clusters; use the level maintainer, or omit the clusters"
                             .formatted(Names.printable(name)));
         }
         for (String cluster : clusters) {
             if (!Names.isLabel(cluster)) {
                 throw Answers.refusal(
                         Status.INVALID_ARGUMENT,
-                        "cannot make operator %s: \"%s\" is not a cluster name"
+                        "cannot create operator %s: \"%s\" is not a valid cluster name"
                                 .formatted(Names.printable(name), Names.printable(cluster)));
             }
         }
@@ -142,7 +142,7 @@ public final class Operators {
         if (!Names.isOperatorName(name)) {
             throw Answers.refusal(
                     Status.INVALID_ARGUMENT,
-                    "cannot make operator \"%s\": want a-z, 0-9, '.', '_', '-', at most 63 characters"
+                    "cannot create operator \"%s\": a name must have at most 63 characters from a-z, 0-9, '.', '_' and '-'"
                             .formatted(Names.printable(name)));
         }
         IssuedCertificate issued = pki.issueOperator(name, key);
@@ -156,7 +156,7 @@ public final class Operators {
                             .isPresent()) {
                         throw Answers.refusal(
                                 Status.ALREADY_EXISTS,
-                                "cannot make operator %s: the name is taken; choose another, or end the one that has it: davit operators remove %s"
+                                "cannot create operator %s: the name is already in use; choose another name, or run `davit operators remove %s` first"
                                         .formatted(name, name));
                     }
                     transaction.put(
@@ -190,7 +190,7 @@ public final class Operators {
                     if (!operator.certificateSerials().contains(shown)) {
                         throw Answers.refusal(
                                 Status.PERMISSION_DENIED,
-                                "cannot renew the credential: it was ended meanwhile");
+                                "cannot renew the credential: it has been revoked");
                     }
                     requireFew(transaction, operator, mustRenew(transaction, shown) ? MACHINES : 1);
                     var valid = new ArrayList<String>();
@@ -218,7 +218,7 @@ public final class Operators {
         if (young >= most) {
             throw Answers.refusal(
                     Status.RESOURCE_EXHAUSTED,
-                    "cannot renew the credential: that was done less than a day ago");
+                    "cannot renew the credential: it was already renewed less than a day ago");
         }
     }
 
@@ -264,8 +264,10 @@ public final class Operators {
                             if (actor.name().equals(target(name))) {
                                 throw Answers.refusal(
                                         Status.FAILED_PRECONDITION,
-                                        "cannot remove operator %s: that is you".formatted(name),
-                                        "another admin does it, or root on the controller's host");
+                                        "cannot remove operator %s: you cannot remove yourself"
+                                                .formatted(name),
+                                        "ask another admin, or run the command as root on the"
+                                                + " controller's host");
                             }
                             transaction.put(
                                     OperatorRecord.TABLE, name, operator.withoutCertificates());
@@ -283,9 +285,9 @@ public final class Operators {
                 .orElseThrow(() ->
                         Answers.refusal(
                                 Status.NOT_FOUND,
-                                "cannot remove operator \"%s\": there is none"
+                                "cannot remove operator \"%s\": there is no such operator"
                                         .formatted(Names.printable(name)),
-                                "davit operators shows them"));
+                                "run `davit operators` to list the operators"));
     }
 
     /** Two admins who remove each other at once: the second one is no operator any more. */
@@ -298,7 +300,8 @@ public final class Operators {
         if (removed) {
             throw Answers.refusal(
                     Status.PERMISSION_DENIED,
-                    "cannot remove an operator: %s was removed meanwhile".formatted(actor.name()));
+                    "cannot remove the operator: your own operator %s has been removed"
+                            .formatted(actor.name()));
         }
     }
 

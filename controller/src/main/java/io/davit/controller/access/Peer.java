@@ -50,7 +50,7 @@ public record Peer(
     public static Peer current() {
         Peer peer = KEY.get();
         if (peer == null) {
-            throw new IllegalStateException("cannot tell the peer: no call is being served here");
+            throw new IllegalStateException("cannot identify the caller: no call is in progress");
         }
         return peer;
     }

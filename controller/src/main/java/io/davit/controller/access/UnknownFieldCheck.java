@@ -48,8 +48,8 @@ public final class UnknownFieldCheck implements ServerInterceptor {
 
     private static Status refusal(String field) {
         return Status.INVALID_ARGUMENT.withDescription(
-                ("cannot serve the request: it sets %s, which this controller does not know."
-                                + " Upgrade the controller, or leave the new option out")
+                ("cannot serve the request: it sets %s, which this controller does not support."
+                                + " Upgrade the controller, or omit the new option")
                         .formatted(field));
     }
 

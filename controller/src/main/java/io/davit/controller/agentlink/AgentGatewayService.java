@@ -87,15 +87,15 @@ public final class AgentGatewayService extends AgentGatewayGrpc.AgentGatewayImpl
             refuse(
                     observer,
                     Status.PERMISSION_DENIED,
-                    "no step that runs on this host now names this artifact");
+                    "no step that is running on this host needs this artifact");
             return;
         }
         var file = files.find(sha256);
         try {
             if (file.isEmpty()) {
-                refuse(observer, Status.NOT_FOUND, "the controller does not hold it");
+                refuse(observer, Status.NOT_FOUND, "the artifact is not in the controller's cache");
             } else if (request.getOffset() < 0 || request.getOffset() > file.get().sizeBytes()) {
-                refuse(observer, Status.OUT_OF_RANGE, "the offset is behind its end");
+                refuse(observer, Status.OUT_OF_RANGE, "the offset is past the end of the file");
             } else {
                 ArtifactStream.start(
                         host,
@@ -107,7 +107,10 @@ public final class AgentGatewayService extends AgentGatewayGrpc.AgentGatewayImpl
                 agents.endTransfersIfRemoved(host);
             }
         } catch (IOException e) {
-            refuse(observer, Status.INTERNAL, "the controller cannot read it: " + e.getMessage());
+            refuse(
+                    observer,
+                    Status.INTERNAL,
+                    "the controller cannot read the file: " + e.getMessage());
         }
     }
 

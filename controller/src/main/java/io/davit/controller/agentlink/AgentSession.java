@@ -119,7 +119,7 @@ final class AgentSession implements StreamObserver<AgentMessage> {
         this.journalPages = new Questions<>(host, ids);
         stream.disableAutoRequest();
         stream.setOnReadyHandler(outbox::drain);
-        stream.setOnCancelHandler(() -> end(Status.CANCELLED, "its connection was closed"));
+        stream.setOnCancelHandler(() -> end(Status.CANCELLED, "the connection was closed"));
         stream.request(1);
     }
 
@@ -150,8 +150,8 @@ final class AgentSession implements StreamObserver<AgentMessage> {
             sign();
             take(message);
         } catch (RuntimeException failure) {
-            LOG.error("cannot take a message of host {}", host, failure);
-            end(Status.INTERNAL, "the controller failed; its log says why");
+            LOG.error("cannot process a message from host {}", host, failure);
+            end(Status.INTERNAL, "internal error in the controller; see the controller's log");
             return;
         }
         stream.request(1);
@@ -184,8 +184,7 @@ final class AgentSession implements StreamObserver<AgentMessage> {
                                     batch.operationId()
                                             .equals(message.getBatchRefused().getOperationId()))
                             .forEach(batch -> batch.refused(message.getBatchRefused()));
-            case HELLO, KIND_NOT_SET ->
-                    LOG.warn("host {} sent a message of a kind not known here", host);
+            case HELLO, KIND_NOT_SET -> LOG.warn("host {} sent a message of an unknown type", host);
         }
     }
 
@@ -194,13 +193,14 @@ final class AgentSession implements StreamObserver<AgentMessage> {
         lock.lock();
         try {
             if (state != State.OPENED || !runId.isEmpty()) {
-                end(Status.FAILED_PRECONDITION, "Hello may come once");
+                end(Status.FAILED_PRECONDITION, "Hello may be sent only once");
                 return;
             }
             if (hello.getSerializedSize() > Greeting.LONGEST) {
                 end(
                         Status.RESOURCE_EXHAUSTED,
-                        "Hello has more than %d KiB".formatted(Greeting.LONGEST >> 10));
+                        "the Hello message is larger than %d KiB"
+                                .formatted(Greeting.LONGEST >> 10));
                 return;
             }
             greeting = Greeting.of(hello);
@@ -361,7 +361,7 @@ final class AgentSession implements StreamObserver<AgentMessage> {
                     .complete(
                             new BatchEnd.Refused(
                                     "malformed",
-                                    "the batch has %s bytes, at most %s can be sent at once"
+                                    "the batch has %s bytes; the limit is %s"
                                             .formatted(
                                                     message.getSerializedSize(), LONGEST_MESSAGE),
                                     batch.commands().stream().map(Command::stepId).toList()));
@@ -369,7 +369,7 @@ final class AgentSession implements StreamObserver<AgentMessage> {
         }
         batches.add(running);
         if (!outbox.send(message) || !isHeld()) {
-            running.contactLost("its session has ended");
+            running.contactLost("the agent disconnected");
         }
     }
 
@@ -456,12 +456,14 @@ final class AgentSession implements StreamObserver<AgentMessage> {
 
     @Override
     public void onError(Throwable failure) {
-        end(Status.CANCELLED, "the connection broke: " + Status.fromThrowable(failure).getCode());
+        end(
+                Status.CANCELLED,
+                "the connection was lost: " + Status.fromThrowable(failure).getCode());
     }
 
     @Override
     public void onCompleted() {
-        end(Status.OK, "the agent ended its session");
+        end(Status.OK, "the agent closed its session");
     }
 
     /** Ends the session; whoever waits for the host is told. The second time nothing happens. */
@@ -476,7 +478,7 @@ final class AgentSession implements StreamObserver<AgentMessage> {
         } finally {
             lock.unlock();
         }
-        LOG.info("session of host {} from {} ended: {}", host, peerAddress, why);
+        LOG.info("session of host {} from {} closed: {}", host, peerAddress, why);
         sessions.left(this, why);
         outbox.close(status.isOk() ? status : status.withDescription(why));
         observations.fail(why);

@@ -65,13 +65,13 @@ final class ArtifactStream implements Transfer {
         try {
             while (!over && stream.isReady()) {
                 if (at >= size) {
-                    end("whole");
+                    end("complete");
                     stream.onCompleted();
                     return;
                 }
                 byte[] data = file.readNBytes((int) Math.min(CHUNK, size - at));
                 if (data.length == 0) {
-                    throw new IOException("it ends after %d of %d bytes".formatted(at, size));
+                    throw new IOException("the file ends after %d of %d bytes".formatted(at, size));
                 }
                 stream.onNext(
                         ArtifactChunk.newBuilder()
@@ -92,14 +92,14 @@ final class ArtifactStream implements Transfer {
     }
 
     private synchronized void cancelled() {
-        end("broken off");
+        end("interrupted");
     }
 
     /** Sends no more of it. */
     @Override
     public synchronized void breakOff(Status status, String why) {
         if (!over) {
-            end("ended: " + why);
+            end("stopped: " + why);
             stream.onError(status.withDescription(why).asRuntimeException());
         }
     }

@@ -89,7 +89,7 @@ final class BlobUpload implements StreamObserver<BlobChunk>, Transfer {
 
     private void open(BlobChunk first) throws BlobRefusedException {
         if (!first.hasHead() || !first.getData().isEmpty()) {
-            throw wrong("its first message must have the head, and nothing else");
+            throw wrong("the first message must contain only the header");
         }
         var said = head(first.getHead());
         incoming =
@@ -100,14 +100,14 @@ final class BlobUpload implements StreamObserver<BlobChunk>, Transfer {
                                 () ->
                                         breakOff(
                                                 Status.PERMISSION_DENIED,
-                                                "the step that it is for has ended")));
+                                                "the step that produces this file has finished")));
         head = Optional.of(said);
     }
 
     private static BlobUploads.Head head(BlobHead said) throws BlobRefusedException {
         var snapshot = said.getEtcdSnapshot();
         if (!said.hasEtcdSnapshot()) {
-            throw wrong("its head is not that of an etcd snapshot");
+            throw wrong("the header is not for an etcd snapshot");
         }
         need("name", said.getName(), "[a-z0-9-]{1,64}");
         need("sha256", said.getSha256(), "[0-9a-f]{64}");
@@ -119,7 +119,8 @@ final class BlobUpload implements StreamObserver<BlobChunk>, Transfer {
         if (said.getSizeBytes() > LARGEST) {
             throw new BlobRefusedException(
                     BlobRefusedException.Cause.NO_ROOM,
-                    "it has %d bytes, %d may be".formatted(said.getSizeBytes(), LARGEST));
+                    "the file has %d bytes; the limit is %d"
+                            .formatted(said.getSizeBytes(), LARGEST));
         }
         return new BlobUploads.Head(
                 said.getOperationId(),
@@ -139,16 +140,18 @@ final class BlobUpload implements StreamObserver<BlobChunk>, Transfer {
     private void take(BlobChunk chunk) throws BlobRefusedException, IOException {
         int length = chunk.getData().size();
         if (chunk.hasHead()) {
-            throw wrong("a second head came");
+            throw wrong("the upload contains a second header");
         }
         if (chunk.getOffset() != at) {
-            throw wrong("offset %d came where %d was next".formatted(chunk.getOffset(), at));
+            throw wrong("received offset %d, expected %d".formatted(chunk.getOffset(), at));
         }
         if (length == 0 || length > LONGEST_CHUNK) {
-            throw wrong("a chunk has %d bytes".formatted(length));
+            throw wrong("a chunk has an invalid size of %d bytes".formatted(length));
         }
         if (at + length > head.orElseThrow().sizeBytes()) {
-            throw wrong("more than its %d bytes came".formatted(head.orElseThrow().sizeBytes()));
+            throw wrong(
+                    "the upload is larger than its declared size of %d bytes"
+                            .formatted(head.orElseThrow().sizeBytes()));
         }
         byte[] data = chunk.getData().toByteArray();
         digest.update(data);
@@ -163,14 +166,14 @@ final class BlobUpload implements StreamObserver<BlobChunk>, Transfer {
         }
         try {
             if (head.isEmpty() || at != head.get().sizeBytes()) {
-                throw wrong("it ended after %d bytes".formatted(at));
+                throw wrong("the upload stopped after %d bytes".formatted(at));
             }
             if (!HexFormat.of().formatHex(digest.digest()).equals(head.get().sha256())) {
-                throw wrong("it does not have the SHA-256 that it says");
+                throw wrong("the file does not match its declared SHA-256");
             }
             incoming.orElseThrow().finish();
             end();
-            LOG.info("{} of host {}: {} bytes, kept", head.get().name(), host, at);
+            LOG.info("stored {} from host {}: {} bytes", head.get().name(), host, at);
             answers.onNext(BlobReceipt.getDefaultInstance());
             answers.onCompleted();
         } catch (BlobRefusedException refused) {
@@ -187,7 +190,7 @@ final class BlobUpload implements StreamObserver<BlobChunk>, Transfer {
 
     private synchronized void cancelled() {
         if (!over) {
-            LOG.info("a blob of host {} broke off after {} bytes", host, at);
+            LOG.info("an upload from host {} was interrupted after {} bytes", host, at);
             end();
         }
     }
@@ -196,12 +199,14 @@ final class BlobUpload implements StreamObserver<BlobChunk>, Transfer {
     public synchronized void breakOff(Status status, String why) {
         if (!over) {
             end();
-            answers.onError(status.withDescription("cannot take it: " + why).asRuntimeException());
+            answers.onError(
+                    status.withDescription("cannot accept the upload: " + why)
+                            .asRuntimeException());
         }
     }
 
     private void refuse(BlobRefusedException refused) {
-        LOG.warn("a blob of host {} is refused: {}", host, refused.getMessage());
+        LOG.warn("refused an upload from host {}: {}", host, refused.getMessage());
         Status status =
                 switch (refused.refusal()) {
                     case NOT_ASKED -> Status.PERMISSION_DENIED;
@@ -212,15 +217,17 @@ final class BlobUpload implements StreamObserver<BlobChunk>, Transfer {
     }
 
     private void failed(Exception failure) {
-        LOG.error("cannot keep a blob of host {}", host, failure);
-        breakOff(Status.UNAVAILABLE, "the controller cannot keep it; its log says why");
+        LOG.error("cannot store an upload from host {}", host, failure);
+        breakOff(
+                Status.UNAVAILABLE,
+                "the controller cannot store the file; see the controller's log");
     }
 
     /** A field of the head must be of this form. */
     private static void need(String field, Object value, String form) throws BlobRefusedException {
         if (!value.toString().matches(form)) {
             throw wrong(
-                    "%s in its head is \"%s\", not %s"
+                    "%s in the header is \"%s\"; expected %s"
                             .formatted(field, Names.printable(value.toString()), form));
         }
     }

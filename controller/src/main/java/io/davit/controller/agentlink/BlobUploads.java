@@ -10,7 +10,8 @@ public interface BlobUploads {
     static BlobUploads closed() {
         return (_, _, _) -> {
             throw new BlobRefusedException(
-                    BlobRefusedException.Cause.NOT_ASKED, "nobody has asked for it");
+                    BlobRefusedException.Cause.NOT_ASKED,
+                    "the controller did not request this file");
         };
     }
 

@@ -212,7 +212,9 @@ final class FromWire {
                                     result.getCannotTell().getRemedy());
             case KIND_NOT_SET ->
                     new CheckResult.CannotTell(
-                            step, "the agent's answer is of a kind not known here", "");
+                            step,
+                            "the agent's reply is of a type that this controller does not know",
+                            "");
         };
     }
 
@@ -235,7 +237,8 @@ final class FromWire {
                                     lines(outcome.getFailed().getLogLinesList()));
             case KIND_NOT_SET ->
                     new StepOutcome.Failed(
-                            "the agent's answer is of a kind not known here", List.of());
+                            "the agent's reply is of a type that this controller does not know",
+                            List.of());
         };
     }
 

@@ -174,7 +174,7 @@ public final class GrpcAgents implements Agents, AgentBuilds, LiveHosts {
     AgentSession session(HostId host) throws HostAwayException {
         return sessions.find(host)
                 .flatMap(HostLink::session)
-                .orElseThrow(() -> new HostAwayException(host, "it has no session"));
+                .orElseThrow(() -> new HostAwayException(host, "its agent is not connected"));
     }
 
     @Override
@@ -182,7 +182,8 @@ public final class GrpcAgents implements Agents, AgentBuilds, LiveHosts {
             throws HostAwayException, InterruptedException {
         session(host).observe(deadline);
         return observed(
-                hosts.find(host).orElseThrow(() -> new HostAwayException(host, "it is not known")),
+                hosts.find(host)
+                        .orElseThrow(() -> new HostAwayException(host, "it is not enrolled")),
                 hosts.binding(host));
     }
 
@@ -221,9 +222,9 @@ public final class GrpcAgents implements Agents, AgentBuilds, LiveHosts {
         } catch (TimeoutException e) {
             session.cancel(batch.operationId());
             return new BatchEnd.ContactLost(
-                    "the agent has not told the end of the batch within " + longest(batch));
+                    "the agent did not report the result of its steps within " + longest(batch));
         } catch (ExecutionException e) {
-            throw new IllegalStateException("cannot follow a batch", e);
+            throw new IllegalStateException("cannot wait for the result of a batch of steps", e);
         } finally {
             session.forget(running);
         }

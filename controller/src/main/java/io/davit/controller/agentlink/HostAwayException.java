@@ -8,6 +8,6 @@ public final class HostAwayException extends Exception {
     private static final long serialVersionUID = 1L;
 
     public HostAwayException(HostId host, String why) {
-        super("host " + host + " is away: " + why);
+        super("host " + host + " is offline: " + why);
     }
 }

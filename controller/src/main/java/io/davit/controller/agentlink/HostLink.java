@@ -146,7 +146,7 @@ final class HostLink {
         var warnings = new ArrayList<String>();
         Duration off = clockOffset.abs();
         if (off.compareTo(Duration.ofMillis(500)) > 0) {
-            warnings.add("its clock is off by " + clockOffset.toMillis() + " ms");
+            warnings.add("the host's clock is off by " + clockOffset.toMillis() + " ms");
         }
         return warnings;
     }

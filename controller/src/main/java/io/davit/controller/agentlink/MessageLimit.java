@@ -128,7 +128,7 @@ public final class MessageLimit implements ServerInterceptor {
         /** First who serves it, who then sends nothing more; then the host. */
         private void refuse(String why) {
             LOG.warn(
-                    "{} of {} ends: {}",
+                    "closing call {} from {}: {}",
                     call.getMethodDescriptor().getFullMethodName(),
                     caller.get(),
                     why);

@@ -33,7 +33,7 @@ final class ObservationParts {
         private static final long serialVersionUID = 1L;
 
         TooMuchException(String what) {
-            super("cannot take the observation: it has more than " + what);
+            super("cannot accept the host's state report: it has more than " + what);
         }
     }
 

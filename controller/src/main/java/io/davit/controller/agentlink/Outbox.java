@@ -37,7 +37,7 @@ final class Outbox {
             if (waiting.size() >= MOST_WAITING) {
                 close(
                         Status.RESOURCE_EXHAUSTED.withDescription(
-                                "the agent does not read its messages"));
+                                "the agent is not reading its messages"));
                 return false;
             }
             waiting.add(message);

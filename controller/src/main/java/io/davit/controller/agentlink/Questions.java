@@ -33,14 +33,14 @@ final class Questions<A> {
 
     A ask(Sending sending, Duration deadline) throws HostAwayException, InterruptedException {
         if (open.size() >= MOST_OPEN) {
-            throw new HostAwayException(host, MOST_OPEN + " questions wait for it already");
+            throw new HostAwayException(host, MOST_OPEN + " requests to it are already pending");
         }
         long id = ids.incrementAndGet();
         var answer = new CompletableFuture<A>();
         open.put(id, answer);
         try {
             if (!sending.send(id)) {
-                throw new HostAwayException(host, "its session has ended");
+                throw new HostAwayException(host, "its agent disconnected");
             }
             return answer.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {

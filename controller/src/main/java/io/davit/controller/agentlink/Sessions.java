@@ -115,7 +115,7 @@ final class Sessions {
         if (greeting.protocolVersion() != Protocol.PROTOCOL_CURRENT_VALUE) {
             session.end(
                     Status.FAILED_PRECONDITION,
-                    "the agent speaks protocol %d, this controller %d; install the agent of this version"
+                    "the agent uses protocol version %d, but this controller uses %d; install the agent that matches the controller's version"
                             .formatted(
                                     greeting.protocolVersion(), Protocol.PROTOCOL_CURRENT_VALUE));
             return;
@@ -131,8 +131,9 @@ final class Sessions {
         }
         if (!epoch.onlyLooks() && greeting.highestEpoch() > epoch.number()) {
             LOG.error(
-                    "host {} has obeyed epoch {}, this controller's is {}: was an older state"
-                            + " restored? The host will refuse all work",
+                    "host {} has seen controller epoch {}, but this controller is at epoch {}, so"
+                        + " the host will refuse all steps; an older controller state may have been"
+                        + " restored",
                     session.host(),
                     greeting.highestEpoch(),
                     epoch.number());
@@ -141,9 +142,9 @@ final class Sessions {
                 && !greeting.epochId().isEmpty()
                 && !greeting.epochId().equals(epoch.id())) {
             LOG.error(
-                    "host {} has obeyed epoch {} of another controller: were two started from one"
-                            + " state? The host will end its session; stop one of them and restart"
-                            + " the other",
+                    "host {} has seen epoch {} from another controller and will disconnect; if two"
+                        + " controllers were started from the same state, stop one and restart the"
+                        + " other",
                     session.host(),
                     epoch.number());
         }
@@ -153,9 +154,9 @@ final class Sessions {
                 session.host(),
                 EventLog.Kind.HOST_UP,
                 "",
-                "its agent has a session, from " + session.peerAddress());
+                "the agent connected from " + session.peerAddress());
         LOG.info(
-                "session of host {} from {} (agent {})",
+                "host {} connected from {} (agent {})",
                 session.host(),
                 session.peerAddress(),
                 greeting.agent().version());
@@ -209,7 +210,7 @@ final class Sessions {
         if (!link.claim()) {
             newcomer.end(
                     Status.UNAVAILABLE,
-                    "another connection waits already for the place of this host's session");
+                    "another connection is already waiting to replace this host's session");
             return false;
         }
         try {
@@ -230,7 +231,7 @@ final class Sessions {
                 hosts.warn(holder.host(), warning);
                 newcomer.end(
                         Status.ALREADY_EXISTS,
-                        "POSSIBLE_CLONE: host %s has a live session from %s; if this machine is a copy, give it an identity of its own"
+                        "POSSIBLE_CLONE: host %s is already connected from %s; if this machine is a clone, enroll it with its own identity"
                                 .formatted(holder.host(), holder.peerAddress()));
                 yield false;
             }
@@ -282,7 +283,7 @@ final class Sessions {
                 unheard.remove(session); // also where it had ended before it was told of here
                 session.end(
                         Status.DEADLINE_EXCEEDED,
-                        "no Hello came within " + timing.hello().toSeconds() + " s");
+                        "no Hello message within " + timing.hello().toSeconds() + " s");
             }
         }
         for (HostLink link : links.values()) {
@@ -291,7 +292,7 @@ final class Sessions {
                     .ifPresent(session ->
                             session.end(
                                     Status.DEADLINE_EXCEEDED,
-                                    "no sign of the agent for %s s"
+                                    "no heartbeat from the agent for %s s"
                                             .formatted(timing.away().toSeconds())));
         }
     }

@@ -20,7 +20,7 @@ public final class Skew {
             return Optional.empty();
         }
         return Optional.of(
-                "its agent is version %s, this controller %s: they are more than one minor version apart"
+                "the agent's version %s and the controller's version %s are more than one minor version apart"
                         .formatted(its.get(), ours.get()));
     }
 }

@@ -32,7 +32,7 @@ final class Transfers {
         old.forEach(it ->
                 it.breakOff(
                         Status.RESOURCE_EXHAUSTED,
-                        "this host has begun %d newer transfers".formatted(MOST)));
+                        "this host has started %d newer transfers".formatted(MOST)));
     }
 
     void remove(HostId host, Transfer stream) {

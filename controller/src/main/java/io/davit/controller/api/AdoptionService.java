@@ -50,14 +50,15 @@ public final class AdoptionService extends AdoptionGrpc.AdoptionImplBase {
 
     private static final List<String> UNKNOWN =
             List.of(
-                    "hosts that were removed after the backup are accepted again: remove them again"
-                            + " (davit hosts remove; evict where they are in a cluster again)",
-                    "operators and tokens that were revoked after the backup are valid again, those"
-                            + " that were made after it are gone: revoke and make them again",
-                    "clusters, generations and role changes that were accepted after the backup are"
-                            + " not known: apply the newest specs; the plan shows what that means",
-                    "another controller that still runs from the same state is fenced off by the"
-                            + " agents after the confirmation, not before");
+                    "hosts that were removed after the backup have access again: remove them again"
+                        + " with `davit hosts remove`, or with `davit hosts evict` if they belong"
+                        + " to a cluster",
+                    "operators and tokens that were revoked after the backup are valid again, and"
+                            + " those created after it are missing: revoke or create them again",
+                    "clusters and spec changes that were applied after the backup are missing:"
+                            + " review the plan for your latest specs, then apply them",
+                    "if the original controller is still running, agents keep accepting its"
+                            + " commands until you confirm the adoption");
 
     private final Changes changes;
     private final Records records;
@@ -103,8 +104,8 @@ public final class AdoptionService extends AdoptionGrpc.AdoptionImplBase {
                 .orElseThrow(() ->
                         Answers.refusal(
                                 Status.FAILED_PRECONDITION,
-                                "cannot adopt: this controller is not in adopt mode, it was not"
-                                        + " restored from a backup"));
+                                "cannot adopt: this controller is not in adopt mode, which only"
+                                        + " follows a restore from a backup"));
     }
 
     private DifferencesResponse differences(RestoredMark mark) {
@@ -158,7 +159,7 @@ public final class AdoptionService extends AdoptionGrpc.AdoptionImplBase {
                 .setProblem(
                         believed(obeyed.orElse(0), mark)
                                 ? ""
-                                : "more than %d above the backup's epoch, which is not believed: davit-agent epoch --reset on that host"
+                                : "the host's epoch is implausible (more than %d above the backup's epoch); run `davit-agent epoch --reset` on that host"
                                         .formatted(MOST_ABOVE))
                 .build();
     }
@@ -203,10 +204,7 @@ public final class AdoptionService extends AdoptionGrpc.AdoptionImplBase {
         if (!missing.isEmpty()) {
             throw Answers.refusal(
                     Status.FAILED_PRECONDITION,
-                    """
-                    cannot adopt: away, so nobody knows what it has obeyed: %s; \
-                    bring it back, or give it up with --without HOST\
-                    """
+                    "cannot adopt: these hosts are offline, so their last controller epoch is unknown: %s; bring them back online, or skip each one with --without HOST"
                             .formatted(missing));
         }
         long highest =
@@ -235,7 +233,7 @@ public final class AdoptionService extends AdoptionGrpc.AdoptionImplBase {
             if (known.stream().noneMatch(host -> isMeant(said, host))) {
                 throw Answers.refusal(
                         Status.INVALID_ARGUMENT,
-                        "cannot adopt without \"%s\": no host is called so; davit adopt lists them"
+                        "cannot adopt without \"%s\": no host has this name; run `davit adopt` to list the hosts"
                                 .formatted(io.davit.common.Names.printable(said)));
             }
         }

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /** Which agents run what, beside what this controller has for them. */
 public final class AgentVersions {
 
-    private static final String UPGRADE = "davit agents upgrade";
+    private static final String UPGRADE = "run `davit agents upgrade`";
 
     private final Fleet fleet;
     private final AgentBuilds agents;
@@ -151,13 +151,16 @@ public final class AgentVersions {
                         boolean newer = its.get().compareTo(ours.get()) > 0;
                         boolean steps = its.get().worksWith(ours.get());
                         notes.add(
-                                "%d %s %s, the controller %s%s: %s"
+                                "%d %s version %s, but the controller runs %s%s; %s"
                                         .formatted(
                                                 hosts,
                                                 hosts == 1 ? "agent runs" : "agents run",
                                                 version,
                                                 controllerVersion,
-                                                steps ? "" : ", and no steps are sent to them",
+                                                steps
+                                                        ? ""
+                                                        : ", so the controller cannot change these"
+                                                                + " hosts",
                                                 newer ? "upgrade the controller" : UPGRADE));
                     }
                 });

@@ -67,7 +67,7 @@ public final class AgentsService extends AgentsGrpc.AgentsImplBase {
                         }
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
-                        throw Answers.refusal(Status.CANCELLED, "the call was ended");
+                        throw Answers.refusal(Status.CANCELLED, "the call was cancelled");
                     }
                     return answer.build();
                 });
@@ -87,8 +87,8 @@ public final class AgentsService extends AgentsGrpc.AgentsImplBase {
                                                 .orElseThrow(() ->
                                                         Answers.refusal(
                                                                 Status.FAILED_PRECONDITION,
-                                                                "cannot cancel: no upgrade of"
-                                                                        + " agents runs")))
+                                                                "cannot cancel: no agent upgrade is"
+                                                                        + " running")))
                                 .build());
     }
 }

@@ -179,7 +179,7 @@ public final class ArtifactsService extends ArtifactsGrpc.ArtifactsImplBase {
                 instanceof NotPublished not) {
             throw Answers.refusal(
                     Status.NOT_FOUND,
-                    "cannot fetch K3s %s: it is not published in %s; nearest are %s"
+                    "cannot fetch K3s %s: it is not published in %s; the closest versions are %s"
                             .formatted(
                                     version,
                                     not.place(),
@@ -212,7 +212,8 @@ public final class ArtifactsService extends ArtifactsGrpc.ArtifactsImplBase {
     private Set<String> archs(List<String> asked) {
         if (!HostFacts.ARCHITECTURES.containsAll(asked)) {
             throw Answers.refusal(
-                    Status.INVALID_ARGUMENT, "cannot fetch: architectures are amd64 and arm64");
+                    Status.INVALID_ARGUMENT,
+                    "cannot fetch: the supported architectures are amd64 and arm64");
         }
         var archs = new TreeSet<>(asked);
         if (archs.isEmpty()) {

@@ -87,7 +87,8 @@ final class BundleUpload extends Upload<ImportBundleRequest, ImportBundleRespons
         switch (piece.getPartCase()) {
             case START -> begin(piece.getStart());
             case CHUNK -> take(piece.getChunk().toByteArray());
-            case PART_NOT_SET -> throw refused(Status.INVALID_ARGUMENT, "an empty message");
+            case PART_NOT_SET ->
+                    throw refused(Status.INVALID_ARGUMENT, "the upload contains an empty message");
         }
     }
 
@@ -98,23 +99,24 @@ final class BundleUpload extends Upload<ImportBundleRequest, ImportBundleRespons
 
     private void begin(BundleStart start) throws IOException {
         if (receiving.isPresent()) {
-            throw refused(Status.INVALID_ARGUMENT, "it begins twice");
+            throw refused(Status.INVALID_ARGUMENT, "the upload contains a second header");
         }
         if (!start.getSha256().matches("[0-9a-f]{64}")) {
             throw refused(
                     Status.INVALID_ARGUMENT,
-                    "its SHA-256 is \"%s\", not 64 lower-case hex digits"
+                    "invalid SHA-256 \"%s\"; expected 64 lower-case hex digits"
                             .formatted(Names.printable(start.getSha256())));
         }
         if (start.getSizeBytes() <= 0 || start.getSizeBytes() > LONGEST) {
             throw refused(
                     Status.INVALID_ARGUMENT,
-                    "its size is %d bytes, not 1 to %d".formatted(start.getSizeBytes(), LONGEST));
+                    "invalid size of %d bytes; expected 1 to %d"
+                            .formatted(start.getSizeBytes(), LONGEST));
         }
         if (!one.tryAcquire()) {
             throw refused(
                     Status.FAILED_PRECONDITION,
-                    "another bundle is being imported; try again when that is done");
+                    "another bundle is being imported; try again when that import has finished");
         }
         try {
             receiving = Optional.of(new Receiving(start, store.incoming(start.getSizeBytes())));
@@ -126,10 +128,12 @@ final class BundleUpload extends Upload<ImportBundleRequest, ImportBundleRespons
     }
 
     private void take(byte[] chunk) throws IOException {
-        var now = receiving.orElseThrow(() -> refused(Status.INVALID_ARGUMENT, "no beginning"));
+        var now =
+                receiving.orElseThrow(
+                        () -> refused(Status.INVALID_ARGUMENT, "the upload has no header"));
         now.bytes += chunk.length;
         if (chunk.length > LONGEST_CHUNK || now.bytes > now.announced.getSizeBytes()) {
-            throw refused(Status.INVALID_ARGUMENT, "more bytes came than were announced");
+            throw refused(Status.INVALID_ARGUMENT, "the upload is larger than its declared size");
         }
         digest.update(chunk);
         now.out.write(chunk);
@@ -137,14 +141,16 @@ final class BundleUpload extends Upload<ImportBundleRequest, ImportBundleRespons
 
     @Override
     ImportBundleResponse conclude() {
-        var now = receiving.orElseThrow(() -> refused(Status.INVALID_ARGUMENT, "no beginning"));
+        var now =
+                receiving.orElseThrow(
+                        () -> refused(Status.INVALID_ARGUMENT, "the upload has no header"));
         try {
             now.out.close();
             String actual = HexFormat.of().formatHex(digest.digest());
             if (!actual.equals(now.announced.getSha256())) {
                 throw refused(
                         Status.DATA_LOSS,
-                        "%d of %d bytes came, with SHA-256 %s instead of %s"
+                        "received %d of %d bytes with SHA-256 %s; expected SHA-256 %s"
                                 .formatted(
                                         now.bytes,
                                         now.announced.getSizeBytes(),
@@ -155,8 +161,8 @@ final class BundleUpload extends Upload<ImportBundleRequest, ImportBundleRespons
         } catch (IOException | BadBundleException e) {
             throw refused(
                     Status.FAILED_PRECONDITION,
-                    "%s; nothing of it was kept".formatted(e.getMessage()),
-                    "copy it again, or make it again with davit artifacts export");
+                    "%s; nothing was imported".formatted(e.getMessage()),
+                    "copy the bundle again, or re-create it with `davit artifacts export`");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw refused(Status.UNAVAILABLE, "the controller is stopping");

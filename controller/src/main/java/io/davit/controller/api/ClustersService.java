@@ -158,7 +158,8 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                     if (request.getKeepData() == request.getDestroyData()) {
                         throw Answers.refusal(
                                 Status.INVALID_ARGUMENT,
-                                "cannot remove a cluster: say of its data either keep or destroy");
+                                "cannot remove the cluster: specify whether to keep or destroy its"
+                                        + " data");
                     }
                     return new Request.TakeDown(
                             require(request.getCluster()).spec().cluster().name(),
@@ -288,11 +289,11 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                                         members.clusterOfAny(host)
                                                 .filter(peer::sees)
                                                 .map(cluster ->
-                                                        "it stands in the spec of cluster %s; take it out and apply"
+                                                        "it is listed in the spec of cluster %s; remove it from the spec and apply"
                                                                 .formatted(cluster))
                                                 .orElse(
-                                                        "no pool has a host of this name; see davit"
-                                                                + " hosts")));
+                                                        "no pool has a host with this name; run"
+                                                            + " `davit hosts` to list the hosts")));
             }
             found.addAll(of);
         }
@@ -301,7 +302,7 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                     Status.INVALID_ARGUMENT,
                     "cannot remove hosts of "
                             + (found.isEmpty() ? "no cluster" : String.join(" and ", found))
-                            + " together: name hosts of one cluster");
+                            + " in one command; specify hosts of exactly one cluster");
         }
         return found.first();
     }
@@ -312,9 +313,7 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
             if (!Names.isLabel(name)) {
                 throw Answers.refusal(
                         Status.INVALID_ARGUMENT,
-                        "cannot take host \""
-                                + Names.printable(name)
-                                + "\": it is not a host name");
+                        "\"" + Names.printable(name) + "\" is not a valid host name");
             }
         }
         return Set.copyOf(given);
@@ -371,9 +370,10 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                                     .orElseThrow(() ->
                                             Answers.refusal(
                                                     Status.FAILED_PRECONDITION,
-                                                    "cannot make a kubeconfig: cluster "
+                                                    "cannot create a kubeconfig: cluster "
                                                             + name
-                                                            + " has no CA yet; apply it first"));
+                                                            + " has no CA yet; apply its spec"
+                                                            + " first"));
                     String yaml =
                             Kubeconfig.of(
                                     name,
@@ -403,9 +403,9 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
             if (!itself) {
                 throw Answers.refusal(
                         Status.PERMISSION_DENIED,
-                        "cannot make a kubeconfig for others: that needs access level admin, %s has %s"
+                        "cannot create a kubeconfig for another user: this requires the access level admin, but %s has the level %s"
                                 .formatted(peer.name(), level.text()),
-                        "leave --user and --group out");
+                        "omit --user and --group");
             }
             return KubernetesUser.operator(operator, level.text());
         }
@@ -429,7 +429,7 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                                 "cannot find cluster "
                                         + Names.printable(name)
                                         + Nearest.hint(name, seenNames()),
-                                "davit clusters lists those that are known"));
+                                "run `davit clusters` to list the clusters"));
     }
 
     private List<String> seenNames() {
@@ -440,8 +440,8 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
         if (!key.matches("[A-Za-z0-9-]{0,64}")) {
             throw Answers.refusal(
                     Status.INVALID_ARGUMENT,
-                    "cannot take the idempotency key: at most 64 of A-Z, a-z, 0-9 and '-' are"
-                            + " allowed");
+                    "invalid idempotency key: expected at most 64 characters from A-Z, a-z, 0-9 and"
+                            + " '-'");
         }
         return key.toLowerCase(java.util.Locale.ROOT);
     }
@@ -451,7 +451,7 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
         if (life.isNegative() || life.compareTo(LONGEST_LIFE) > 0) {
             throw Answers.refusal(
                     Status.INVALID_ARGUMENT,
-                    "cannot make a kubeconfig: its life must be at most 365 days");
+                    "cannot create a kubeconfig: its lifetime must be at most 365 days");
         }
         return life;
     }

@@ -107,7 +107,7 @@ final class Events {
                                         operation.startedAt(),
                                         "operation",
                                         operation.cluster(),
-                                        "operation %s begins".formatted(operation.id()))
+                                        "operation %s started".formatted(operation.id()))
                                 .setActor(operation.operator())
                                 .build());
             }

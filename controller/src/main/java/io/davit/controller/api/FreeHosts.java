@@ -60,11 +60,11 @@ final class FreeHosts {
     private WhyResponse answer(String subject, List<HostRecord> found) {
         String summary =
                 found.size() == 1
-                        ? "host %s (%s) is in no cluster"
+                        ? "host %s (%s) is not in a cluster"
                                 .formatted(
                                         found.getFirst().description().hostname(),
                                         shown(found.getFirst()))
-                        : "%d hosts in no cluster are called so".formatted(found.size());
+                        : "%d hosts with this name are not in a cluster".formatted(found.size());
         return WhyResponse.newBuilder()
                 .setSubject("host " + subject)
                 .setSummary(summary)
@@ -84,23 +84,31 @@ final class FreeHosts {
         String remove = "davit hosts remove " + shown(host);
         switch (host.state()) {
             case PENDING ->
-                    finding.setError("it waits for a person, who compares its six words")
+                    finding.setError(
+                                    "the host is waiting for an operator to check its fingerprint"
+                                            + " and approve it")
                             .setRemedy(
-                                    "if its log says \"%s\": davit hosts approve %s"
+                                    "if `davit-agent fingerprint` on the host prints \"%s\", run `davit hosts approve %s`"
                                             .formatted(host.fingerprintWords(), shown(host)));
             case ACTIVE -> {
                 if (!connected(host)) {
-                    finding.setError("its agent is away");
+                    finding.setError("the host's agent is offline");
                 }
             }
             case RETIRED ->
                     finding.setError(retired(host))
-                            .setRemedy(remove + " ends its rights; a new identity may come back");
-            case BANNED ->
-                    finding.setError("it was removed: neither its certificate nor its key counts")
                             .setRemedy(
-                                    "install.sh --agent with a new token on a machine that was"
-                                            + " purged gives it a new identity");
+                                    "`"
+                                            + remove
+                                            + "` revokes the host's access; the machine can then"
+                                            + " enroll again with a new identity");
+            case BANNED ->
+                    finding.setError(
+                                    "the host was removed, so its certificate and key are no longer"
+                                            + " accepted")
+                            .setRemedy(
+                                    "to enroll the machine again, purge the agent from it, then run"
+                                            + " `install.sh --agent` with a new join token");
         }
         return finding.build();
     }
@@ -109,15 +117,18 @@ final class FreeHosts {
         var retirement = hosts.retirement(new HostId(host.id()));
         String left =
                 retirement
-                        .map(it -> "cluster %s gave it up as %s".formatted(it.cluster(), it.name()))
-                        .orElse("its cluster gave it up");
+                        .map(it ->
+                                "the host was force-removed from cluster %s, where it was named %s"
+                                        .formatted(it.cluster(), it.name()))
+                        .orElse("the host was force-removed from its cluster");
         if (retirement.flatMap(Retirement::wipedAt).isPresent()) {
-            return left + "; it has ended what it ran there";
+            return left + "; that cluster's services have been removed from it";
         }
         return left
                 + (connected(host)
-                        ? "; it may still run what it ran there"
-                        : "; it has not been back since, and may still run what it ran there");
+                        ? "; it may still be running that cluster's services"
+                        : "; it has not reconnected since, and may still be running that cluster's"
+                                + " services");
     }
 
     private boolean connected(HostRecord host) {

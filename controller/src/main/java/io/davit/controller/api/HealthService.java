@@ -72,14 +72,13 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
                             .orElseThrow(() ->
                                     Answers.refusal(
                                             Status.NOT_FOUND,
-                                            "no host, cluster or operation is called "
+                                            "no host, cluster or operation is named "
                                                     + Names.printable(request.getSubject())
                                                     + Nearest.hint(
                                                             request.getSubject(),
                                                             explanations.subjects(sees)),
-                                            "davit status lists clusters and"
-                                                    + " hosts, davit operations the"
-                                                    + " operations"));
+                                            "run `davit status` to list clusters and hosts, or"
+                                                    + " `davit operations` to list operations"));
                 });
     }
 

@@ -138,18 +138,22 @@ final class HeldArtifacts {
                     Status.INVALID_ARGUMENT,
                     "cannot remove \""
                             + Names.printable(prefix)
-                            + "\": want a SHA-256, or at least its first 8 digits");
+                            + "\": expected a SHA-256 digest, or at least its first 8 digits");
         }
         var found = all().stream().filter(n -> n.held().sha256().startsWith(prefix)).toList();
         if (found.isEmpty()) {
             throw Answers.refusal(
                     Status.NOT_FOUND,
-                    "cannot remove " + prefix + ": there is no such artifact; davit artifacts");
+                    "cannot remove "
+                            + prefix
+                            + ": there is no such artifact; run `davit artifacts` to list them");
         }
         if (found.size() > 1) {
             throw Answers.refusal(
                     Status.FAILED_PRECONDITION,
-                    "cannot remove " + prefix + ": more than one artifact begins so");
+                    "cannot remove "
+                            + prefix
+                            + ": more than one artifact has this prefix; specify more digits");
         }
         return found.getFirst();
     }

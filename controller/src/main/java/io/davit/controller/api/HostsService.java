@@ -107,7 +107,7 @@ public final class HostsService extends HostsGrpc.HostsImplBase {
                     if (!lasting.isPositive() || lasting.compareTo(LONGEST_READMISSION) > 0) {
                         throw Answers.refusal(
                                 Status.INVALID_ARGUMENT,
-                                "cannot readmit hosts: want a time of at most 30 days");
+                                "cannot readmit hosts: expected a duration of at most 30 days");
                     }
                     int ended = hosts.ended().size();
                     var until = hosts.readmit(lasting, Peer.current().actor());

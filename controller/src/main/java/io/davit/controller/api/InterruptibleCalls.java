@@ -23,7 +23,8 @@ public final class InterruptibleCalls {
             return work.run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw Answers.refusal(Status.UNAVAILABLE, "cannot finish: the controller is stopping");
+            throw Answers.refusal(
+                    Status.UNAVAILABLE, "cannot finish the request: the controller is stopping");
         }
     }
 }

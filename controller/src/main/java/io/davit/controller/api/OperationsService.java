@@ -156,9 +156,9 @@ public final class OperationsService extends OperationsGrpc.OperationsImplBase {
         if (ends && !AccessLevel.ADMIN.isThatOf(actor)) {
             throw Answers.refusal(
                     Status.PERMISSION_DENIED,
-                    "operation %s takes a cluster down: that needs access level admin, %s has %s"
+                    "operation %s removes a cluster, which requires the access level admin, but %s has the level %s"
                             .formatted(id, actor.name(), actor.access()),
-                    "let an admin do it");
+                    "ask an admin to run the command");
         }
     }
 
@@ -179,7 +179,7 @@ public final class OperationsService extends OperationsGrpc.OperationsImplBase {
             throw Answers.refusal(
                     Status.NOT_FOUND,
                     "there is no operation " + Names.printable(id) + Nearest.hint(id, known),
-                    "davit operations lists them");
+                    "run `davit operations` to list the operations");
         }
         return id;
     }
@@ -224,8 +224,8 @@ public final class OperationsService extends OperationsGrpc.OperationsImplBase {
                 .orElseThrow(() ->
                         Answers.refusal(
                                 Status.NOT_FOUND,
-                                "there is no operation yet",
-                                "davit apply -f FILE starts one"));
+                                "there are no operations yet",
+                                "start one with `davit apply -f FILE`"));
     }
 
     /**

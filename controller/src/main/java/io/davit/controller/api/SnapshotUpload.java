@@ -60,7 +60,7 @@ final class SnapshotUpload extends Upload<ImportSnapshotRequest, ImportSnapshotR
         switch (piece.getPartCase()) {
             case START -> begin(piece.getStart());
             case CHUNK -> take(piece.getChunk());
-            case PART_NOT_SET -> throw refused("an empty message came", "");
+            case PART_NOT_SET -> throw refused("the upload contains an empty message", "");
         }
     }
 
@@ -71,7 +71,7 @@ final class SnapshotUpload extends Upload<ImportSnapshotRequest, ImportSnapshotR
 
     private void begin(SnapshotFiles start) throws IOException {
         if (arriving.isPresent()) {
-            throw refused("it begins twice", "");
+            throw refused("the upload contains a second header", "");
         }
         var files = new TreeMap<String, Secret>();
         start.getFilesMap()
@@ -92,15 +92,17 @@ final class SnapshotUpload extends Upload<ImportSnapshotRequest, ImportSnapshotR
     private void take(ByteString chunk) throws IOException {
         byte[] data = chunk.toByteArray();
         digest.update(data);
-        arriving.orElseThrow(() -> refused("it has no beginning", "")).incoming().take(data);
+        arriving.orElseThrow(() -> refused("the upload has no header", "")).incoming().take(data);
     }
 
     @Override
     ImportSnapshotResponse conclude() {
-        var now = arriving.orElseThrow(() -> refused("it has no beginning", ""));
+        var now = arriving.orElseThrow(() -> refused("the upload has no header", ""));
         var snapshot = now.exported().snapshot();
         if (!HexFormat.of().formatHex(digest.digest()).equals(snapshot.content().sha256())) {
-            throw refused("it is not what its manifest says", "take another copy");
+            throw refused(
+                    "its size or checksum does not match its manifest",
+                    "use another copy of the snapshot");
         }
         try {
             material.take(actor, snapshot.cluster(), now.exported().material());

@@ -66,7 +66,7 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
                     if (!Names.isLabel(cluster) || clusters.find(cluster).isEmpty()) {
                         throw Answers.refusal(
                                 Status.NOT_FOUND,
-                                "cannot take a snapshot of cluster %s: there is no such cluster; davit clusters lists them"
+                                "cannot take a snapshot of cluster %s: there is no such cluster; run `davit clusters` to list them"
                                         .formatted(Names.printable(cluster)));
                     }
                     var answer = TakeSnapshotResponse.newBuilder();
@@ -81,7 +81,8 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
                         case ClusterLifecycle.Invalid _,
                                 ClusterLifecycle.NothingToDo _,
                                 ClusterLifecycle.AsksFirst _ ->
-                                throw new IllegalStateException("a snapshot is one step");
+                                throw new IllegalStateException(
+                                        "internal error: unexpected result of a snapshot request");
                     }
                     return answer.build();
                 });
@@ -126,7 +127,7 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
                                     .orElseThrow(() ->
                                             Answers.refusal(
                                                     Status.NOT_FOUND,
-                                                    "cannot remove snapshot %s: there is no such snapshot; davit etcd snapshots lists them"
+                                                    "cannot remove snapshot %s: there is no such snapshot; run `davit etcd snapshots` to list them"
                                                             .formatted(
                                                                     Names.printable(
                                                                             request.getName()))));
@@ -177,9 +178,9 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
                 .orElseThrow(() ->
                         Answers.refusal(
                                 Status.FAILED_PRECONDITION,
-                                "cannot restore snapshot %s with its versions: nobody knows k3s \"%s\" and etcd \"%s\""
+                                "cannot restore snapshot %s with its versions: its recorded K3s version \"%s\" or etcd version \"%s\" is not valid"
                                         .formatted(name, k3s, etcd),
-                                "leave --with-versions out"));
+                                "omit --with-versions"));
     }
 
     /** The cluster that a snapshot is of, if there still is such a one. */
@@ -190,21 +191,22 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
                         .orElseThrow(() ->
                                 Answers.refusal(
                                         Status.NOT_FOUND,
-                                        "cannot restore snapshot %s: there is no such snapshot; davit etcd snapshots lists them"
+                                        "cannot restore snapshot %s: there is no such snapshot; run `davit etcd snapshots` to list them"
                                                 .formatted(Names.printable(name))));
         String cluster = snapshot.cluster();
         if (clusters.find(cluster).isEmpty()) {
             throw snapshot.imported()
                     ? Answers.refusal(
                             Status.FAILED_PRECONDITION,
-                            "cannot restore snapshot %s: there is no cluster %s yet"
+                            "cannot restore snapshot %s: cluster %s does not exist yet"
                                     .formatted(name, cluster),
-                            "bring it up first: davit apply -f FILE; it gets the keys that it had")
+                            "create the cluster first with `davit apply -f FILE`; it reuses the"
+                                    + " keys imported with the snapshot")
                     : Answers.refusal(
                             Status.FAILED_PRECONDITION,
-                            "cannot restore snapshot %s: cluster %s was taken down"
+                            "cannot restore snapshot %s: cluster %s has been removed"
                                     .formatted(name, cluster),
-                            "docs/etcd-snapshots.md says how it is restored by hand");
+                            "see docs/etcd-snapshots.md for how to restore it manually");
         }
         return cluster;
     }
@@ -222,7 +224,7 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
                             || addresses.put(parts[0], parts[1]) != null)) {
                 throw Answers.refusal(
                         Status.INVALID_ARGUMENT,
-                        "cannot take \"%s\": a host has one IPv4 address, as in e1=192.0.2.21"
+                        "invalid value \"%s\": expected a host name and one IPv4 address, such as e1=192.0.2.21"
                                 .formatted(Names.printable(given)));
             }
         }
@@ -234,7 +236,7 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
             if (!Names.isLabel(name)) {
                 throw Answers.refusal(
                         Status.INVALID_ARGUMENT,
-                        "\"%s\" is not a host name".formatted(Names.printable(name)));
+                        "\"%s\" is not a valid host name".formatted(Names.printable(name)));
             }
         }
         return Set.copyOf(given);

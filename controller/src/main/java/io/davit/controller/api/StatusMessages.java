@@ -112,11 +112,12 @@ public final class StatusMessages {
     private static List<String> nextSteps(ClusterSpec spec) {
         return List.of(
                 "davit kubeconfig %s --merge --use".formatted(spec.name()),
-                "install a CNI for the pods of %s, for instance: cilium install --set ipam.operator.clusterPoolIPv4PodCIDRList=%s"
+                "install a CNI plugin for the Pod network %s, for example: cilium install --set ipam.operator.clusterPoolIPv4PodCIDRList=%s"
                         .formatted(
                                 String.join(", ", spec.network().clusterCidrs()),
                                 spec.network().clusterCidrs().getFirst()),
-                "davit status %s says healthy once the nodes are Ready".formatted(spec.name()));
+                "`davit status %s` reports healthy when the nodes are Ready"
+                        .formatted(spec.name()));
     }
 
     private static String etcdState(EtcdState state) {

@@ -96,12 +96,13 @@ public final class TokensService extends TokensGrpc.TokensImplBase {
                         && request.getRolesCount() == 0
                         && request.getCluster().isEmpty()
                         && request.getPool().isEmpty(),
-                "a token for a host has one use, and no roles, cluster or pool of its own");
+                "a token for a specific host is single-use and cannot have roles, a cluster or a"
+                        + " pool");
         checkCidr(request.getCidr());
         HostId host = hosts.resolve(request.getHost());
         require(
                 hosts.find(host).filter(it -> it.state() == HostState.ACTIVE).isPresent(),
-                "host %s was removed, and does not come back".formatted(host));
+                "host %s was removed and cannot be readmitted".formatted(host));
         var once = request.toBuilder().setUses(1).build();
         JoinToken token = JoinToken.random(random, pki.rootPins());
         return store(
@@ -116,15 +117,18 @@ public final class TokensService extends TokensGrpc.TokensImplBase {
     private CreateTokenResponse createForHosts(CreateTokenRequest request, Actor actor) {
         require(
                 request.getMaxMembers() == 0 && request.getJoinsPerMinute() == 0,
-                "max and rate are for pool tokens; name the pool");
+                "--max and --rate apply only to pool tokens; add --pool");
         int uses = request.getUses() == 0 ? 1 : request.getUses();
         require(
                 uses > 0 && uses <= MOST_USES,
-                "uses is " + Integer.toUnsignedString(uses) + ", want 1 to " + MOST_USES);
+                "the number of uses is "
+                        + Integer.toUnsignedString(uses)
+                        + "; expected 1 to "
+                        + MOST_USES);
         for (String role : request.getRolesList()) {
             require(
                     Role.of(role).isPresent(),
-                    "unknown role \"%s\"; one of %s"
+                    "unknown role \"%s\"; expected one of %s"
                             .formatted(
                                     Names.printable(role),
                                     Stream.of(Role.values())
@@ -133,7 +137,7 @@ public final class TokensService extends TokensGrpc.TokensImplBase {
         }
         require(
                 request.getCluster().isEmpty() || Names.isLabel(request.getCluster()),
-                "cluster \"" + Names.printable(request.getCluster()) + "\" is not a cluster name");
+                "\"" + Names.printable(request.getCluster()) + "\" is not a valid cluster name");
         checkCidr(request.getCidr());
         JoinToken token = JoinToken.random(random, pki.rootPins());
         return store(request, actor, token, record(request, actor, token), _ -> {});
@@ -163,14 +167,15 @@ public final class TokensService extends TokensGrpc.TokensImplBase {
                 request.getUses() <= 1
                         && request.getRolesCount() == 0
                         && request.getCluster().isEmpty(),
-                "a pool token has no uses, roles or cluster of its own: its pool says them");
+                "a pool token cannot have uses, roles or a cluster; its pool determines them");
         require(
                 !request.getCidr().isEmpty(),
-                "a pool token needs the network that its hosts boot in; give --cidr");
+                "a pool token must be limited to the network of its hosts; add --cidr");
         checkCidr(request.getCidr());
         require(
                 Cidr.parse(request.getCidr()).filter(TokensService::isOneNetwork).isPresent(),
-                "a pool token is for one network: --cidr of /16 or longer, of IPv6 /48");
+                "the network of a pool token is too large; --cidr needs a prefix of /16 or longer"
+                        + " (/48 for IPv6)");
         JoinToken token = JoinToken.random(random, pki.rootPins());
         Instant now = clock.instant();
         var record =
@@ -197,7 +202,7 @@ public final class TokensService extends TokensGrpc.TokensImplBase {
                             transaction.find(PoolRecord.TABLE, terms.target()).isPresent(),
                             "there is no pool "
                                     + terms.target()
-                                    + "; put it into the cluster's spec and apply first");
+                                    + "; add it to the cluster's spec and apply first");
                     transaction.add(PoolTerms.TABLE, token.id(), terms);
                 });
     }
@@ -206,18 +211,20 @@ public final class TokensService extends TokensGrpc.TokensImplBase {
         String[] parts = request.getPool().split("/", -1);
         require(
                 parts.length == 2 && Names.isLabel(parts[0]) && Names.isLabel(parts[1]),
-                "pool \"" + Names.printable(request.getPool()) + "\" is not CLUSTER/POOL");
+                "invalid pool \""
+                        + Names.printable(request.getPool())
+                        + "\"; expected CLUSTER/POOL");
         int max = request.getMaxMembers();
         require(
                 max > 0 && max <= MOST_USES,
-                "a pool token needs how many hosts it may bring; give --max from 1 to "
+                "a pool token needs a maximum number of hosts; add --max with a value from 1 to "
                         + MOST_USES);
         int rate = request.getJoinsPerMinute() == 0 ? DEFAULT_RATE : request.getJoinsPerMinute();
         require(
                 rate > 0 && rate <= MOST_USES,
-                "rate is "
+                "the rate is "
                         + Integer.toUnsignedString(rate)
-                        + " hosts a minute, want 1 to "
+                        + " hosts per minute; expected 1 to "
                         + MOST_USES);
         return new PoolTerms(parts[0], parts[1], max, rate);
     }
@@ -258,9 +265,9 @@ public final class TokensService extends TokensGrpc.TokensImplBase {
                 Duration.ofSeconds(request.getTtl().getSeconds(), request.getTtl().getNanos());
         require(
                 asked.isPositive() && asked.compareTo(longest) <= 0,
-                "ttl is "
+                "the TTL is "
                         + asked.toSeconds()
-                        + " s, want more than 0 and at most "
+                        + " s; expected more than 0 and at most "
                         + longest.toHours()
                         + " h");
         return asked;
@@ -273,7 +280,7 @@ public final class TokensService extends TokensGrpc.TokensImplBase {
     private static void checkCidr(String cidr) {
         require(
                 cidr.isEmpty() || Cidr.parse(cidr).isPresent(),
-                "cannot read network \"%s\": want an address and a prefix length, such as 198.18.0.0/24"
+                "invalid network \"%s\"; expected an address and a prefix length, such as 198.18.0.0/24"
                         .formatted(Names.printable(cidr)));
     }
 
@@ -313,7 +320,8 @@ public final class TokensService extends TokensGrpc.TokensImplBase {
                     Status.INVALID_ARGUMENT,
                     "cannot revoke token \""
                             + Names.printable(id)
-                            + "\": want the 10 characters behind dvt1.");
+                            + "\": expected a token ID, which is the 10 characters after"
+                            + " \"dvt1.\"");
         }
         var change = new Change(actor, "davit.operator.v1.Tokens/Revoke", "token/" + id, id);
         return changes.make(
@@ -327,8 +335,8 @@ public final class TokensService extends TokensGrpc.TokensImplBase {
                                                     Status.NOT_FOUND,
                                                     "cannot revoke token "
                                                             + id
-                                                            + ": it is not known",
-                                                    "davit token list shows those that are"))
+                                                            + ": there is no such token",
+                                                    "run `davit token list` to list the tokens"))
                                     .revoked(clock.instant());
                     transaction.put(TokenRecord.TABLE, id, revoked);
                     return revoked;

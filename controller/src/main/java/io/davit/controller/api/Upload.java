@@ -79,7 +79,7 @@ abstract class Upload<Q, A> implements StreamObserver<Q> {
 
     @Override
     public final void onError(Throwable why) {
-        LOG.info("an upload did not come to its end: {}", why.getMessage());
+        LOG.info("an upload was interrupted: {}", why.getMessage());
         ended = true;
         forget();
     }

@@ -199,8 +199,10 @@ public final class ArtifactStore implements ArtifactStaging {
                 "cannot fetch %s %s (%s)".formatted(file.artifact(), file.version(), file.arch());
         if (file.artifact().equals(ReleaseCatalog.OS_PACKAGES)) {
             throw new ArtifactException(
-                    what + ": it came in a bundle and is not held any more",
-                    "davit artifacts import the bundle again");
+                    what
+                            + ": it was imported from a bundle and is no longer in the controller's"
+                            + " cache",
+                    "import the bundle again with `davit artifacts import`");
         }
         try (var _ = room.promise(part, file.sizeBytes(), SPARE_BYTES)) {
             boolean resumed = Files.exists(part);
@@ -216,21 +218,24 @@ public final class ArtifactStore implements ArtifactStaging {
                 releases.forget(file);
                 throw new ArtifactException(
                         what + ": " + why,
-                        "the file or its checksum is damaged at the source; mend it there, then"
-                                + " apply again");
+                        "the file or its checksum is corrupt at the download source; fix it there,"
+                                + " then apply again");
             }
             keep(file, part);
         } catch (Room.NoRoomException e) {
-            throw new ArtifactException(what + ": " + e.getMessage(), "make room there");
+            throw new ArtifactException(
+                    what + ": " + e.getMessage(), "free up disk space on the controller's host");
         } catch (ReleaseSource.NotPublishedException e) {
             throw ReleaseSource.unusable(
-                    what, e, "publish it at the source (artifacts in the configuration)");
+                    what,
+                    e,
+                    "add the file to the download source (see artifacts in controller.yaml)");
         } catch (IOException e) {
             throw ReleaseSource.unusable(
                     what,
                     e,
-                    "see whether the source can be reached from the controller; the next attempt"
-                            + " goes on where this one ended");
+                    "check that the controller can reach the download source; the next attempt"
+                            + " resumes the download");
         }
     }
 
@@ -248,7 +253,7 @@ public final class ArtifactStore implements ArtifactStaging {
                     return;
                 }
                 why =
-                        "%s ended after %d of %d bytes"
+                        "the download of %s stopped after %d of %d bytes"
                                 .formatted(
                                         releases.place(file), Files.size(part), file.sizeBytes());
             } catch (ReleaseSource.NotPublishedException e) {
@@ -280,8 +285,8 @@ public final class ArtifactStore implements ArtifactStaging {
             throws IOException {
         long size = Files.size(part);
         return size != file.sizeBytes()
-                ? "%s has %d bytes, %d were announced".formatted(place, size, file.sizeBytes())
-                : "%s has SHA-256 %s, the published one is %s"
+                ? "%s has %d bytes, expected %d".formatted(place, size, file.sizeBytes())
+                : "%s has SHA-256 %s, but the published checksum is %s"
                         .formatted(place, Digests.sha256Hex(part), file.sha256());
     }
 
@@ -291,6 +296,6 @@ public final class ArtifactStore implements ArtifactStaging {
         }
         Files.move(part, directory.resolve(file.sha256()), StandardCopyOption.ATOMIC_MOVE);
         AtomicFiles.syncDirectory(directory);
-        LOG.info("holds {} {} ({})", file.artifact(), file.version(), file.arch());
+        LOG.info("cached {} {} ({})", file.artifact(), file.version(), file.arch());
     }
 }

@@ -19,7 +19,7 @@ final class DirectorySource implements ReleaseSource {
     public String text(String version, String file) throws IOException {
         Path path = existing(version, file);
         if (Files.size(path) > Checksums.LONGEST) {
-            throw new IOException(path + " is longer than " + Checksums.LONGEST + " bytes");
+            throw new IOException(path + " is larger than " + Checksums.LONGEST + " bytes");
         }
         return Files.readString(path);
     }

@@ -67,7 +67,7 @@ final class HttpSource implements ReleaseSource {
         } catch (ConnectException e) {
             throw new IOException(place(version, file) + ": cannot connect", e);
         } catch (HttpTimeoutException e) {
-            throw new IOException(place(version, file) + ": no answer in time", e);
+            throw new IOException(place(version, file) + ": the request timed out", e);
         } catch (IOException e) { // of a proxy: "Tunnel failed, got: 407"
             String why = client.tlsFailure(e).map(TlsFailure::message).orElseGet(e::getMessage);
             throw new IOException(place(version, file) + ": " + why, e);
@@ -92,7 +92,7 @@ final class HttpSource implements ReleaseSource {
             byte[] bytes = body.readNBytes(Checksums.LONGEST + 1);
             if (bytes.length > Checksums.LONGEST) {
                 throw new IOException(
-                        place(version, file) + " is longer than " + Checksums.LONGEST + " bytes");
+                        place(version, file) + " is larger than " + Checksums.LONGEST + " bytes");
             }
             return new String(bytes, StandardCharsets.UTF_8);
         }
@@ -129,7 +129,7 @@ final class HttpSource implements ReleaseSource {
         return first.headers()
                 .firstValueAsLong("Content-Length")
                 .orElseThrow(
-                        () -> new IOException(place(version, file) + " does not tell its length"));
+                        () -> new IOException(place(version, file) + " did not report its size"));
     }
 
     @Override
@@ -151,7 +151,7 @@ final class HttpSource implements ReleaseSource {
             boolean goesOn = response.statusCode() == 206 && startsAt(response, have);
             if (response.statusCode() == 206 && !goesOn) {
                 throw new IOException(
-                        place(version, file) + " answered another range than was asked for");
+                        place(version, file) + " returned a different byte range than requested");
             }
             copy(body, place(version, file), part, goesOn, mostBytes - (goesOn ? have : 0));
         }
@@ -181,7 +181,7 @@ final class HttpSource implements ReleaseSource {
                     n = read(body, buffer, place, watchdog)) {
                 left -= n;
                 if (left < 0) {
-                    throw new IOException(place + " sends more bytes than it announced");
+                    throw new IOException(place + " sent more bytes than it declared");
                 }
                 out.write(buffer, 0, n);
                 progress.set(System.nanoTime());
@@ -196,8 +196,8 @@ final class HttpSource implements ReleaseSource {
         } catch (IOException e) {
             throw new IOException(
                     watchdog.barked()
-                            ? place + ": nothing came for " + stall.toSeconds() + " s"
-                            : place + ": the connection broke",
+                            ? place + ": no data received for " + stall.toSeconds() + " s"
+                            : place + ": the connection was lost",
                     e);
         }
     }

@@ -98,7 +98,7 @@ final class Published {
         try {
             transaction.commit();
         } catch (ConflictException e) {
-            LOG.debug("somebody else remembered the same", e);
+            LOG.debug("another thread has already stored this checksum", e);
         }
     }
 }

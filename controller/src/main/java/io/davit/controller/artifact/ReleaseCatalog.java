@@ -133,14 +133,14 @@ public final class ReleaseCatalog implements ArtifactCatalog {
             throw ReleaseSource.unusable(
                     "cannot find %s %s for %s".formatted(product, version, arch),
                     e,
-                    "check the version in the spec, or publish it there (artifacts in the"
-                            + " controller's configuration), or bring it in a bundle (davit"
-                            + " artifacts import)");
+                    "check the version in the spec, add the release to the download source (see"
+                        + " artifacts in controller.yaml), or import a bundle with `davit artifacts"
+                        + " import`");
         } catch (IOException e) {
             Optional<List<ArtifactFile>> known = published.find(release);
             if (known.isPresent()) {
                 LOG.warn(
-                        "cannot ask for {}: {}; going by what was published before",
+                        "cannot look up {}: {}; using the cached release information",
                         release,
                         e.getMessage());
                 return known.get();
@@ -148,9 +148,8 @@ public final class ReleaseCatalog implements ArtifactCatalog {
             throw ReleaseSource.unusable(
                     "cannot find %s %s for %s".formatted(product, version, arch),
                     e,
-                    "see whether the source can be reached from the controller (artifacts in its"
-                            + " configuration), or bring it in a bundle (davit artifacts"
-                            + " import)");
+                    "check that the controller can reach the download source (see artifacts in"
+                        + " controller.yaml), or import a bundle with `davit artifacts import`");
         }
     }
 
@@ -164,17 +163,17 @@ public final class ReleaseCatalog implements ArtifactCatalog {
             throws ArtifactException {
         String before = published.proven(changed).orElseThrow();
         String why =
-                "%s is published with SHA-256 %s, and had %s when it was first fetched: a released version never changes"
+                "%s is now published with SHA-256 %s, but had %s when it was first downloaded; a released file must never change"
                         .formatted(place(changed), changed.sha256(), before);
         var known = published.find(release);
         if (known.isPresent() && held.find(before).isPresent()) {
-            LOG.error("{}; going by what is held", why);
+            LOG.error("{}; using the cached file", why);
             return known.get();
         }
         throw new ArtifactException(
                 "cannot use " + release + ": " + why,
-                "find out who changed it there; take another version, or bring the right files in a"
-                        + " bundle (davit artifacts import)");
+                "find out why the file changed at the source; use another version, or import the"
+                        + " correct files with `davit artifacts import`");
     }
 
     /** A file is held that is what its publisher said. */
@@ -296,7 +295,7 @@ public final class ReleaseCatalog implements ArtifactCatalog {
                                     k3s.size(version, images)));
                     break;
                 } catch (ReleaseSource.NotPublishedException e) {
-                    LOG.debug("{} is listed and not there", images, e);
+                    LOG.debug("{} is listed but does not exist", images, e);
                 }
             }
         }

@@ -131,7 +131,7 @@ public final class AuditChain {
         var last = end(cut);
         if (cut.sequence() > 0 && !cut.seal().equals(seal(last))) {
             return new Verdict(
-                    Optional.of("the note of the rows that were cut off was changed"), first, last);
+                    Optional.of("the record of the pruned audit rows was modified"), first, last);
         }
         while (true) {
             Head head = records.find(HEAD, "head").orElse(new Head(0, AuditRow.FIRST_PREV));
@@ -160,7 +160,7 @@ public final class AuditChain {
             return Optional.of("audit row " + expected + " is missing");
         }
         if (!row.previousMac().equals(before.mac()) || !row.mac().equals(mac(row))) {
-            return Optional.of("audit row " + expected + " was changed");
+            return Optional.of("audit row " + expected + " was modified");
         }
         return Optional.empty();
     }
@@ -170,19 +170,20 @@ public final class AuditChain {
      */
     private static Optional<String> missing(Head head, Checkpoint last) {
         if (last.sequence() == 0) {
-            return Optional.of("there are no audit rows, and a controller begins with some");
+            return Optional.of(
+                    "the audit trail is empty, although every controller starts with some rows");
         }
         return head.sequence() == last.sequence() && head.mac().equals(last.mac())
                 ? Optional.empty()
                 : Optional.of(
-                        "audit rows behind %d are missing: the head says %d"
+                        "the audit rows after row %d are missing; the trail should end at row %d"
                                 .formatted(last.sequence(), head.sequence()));
     }
 
     private static Optional<String> difference(Records records, Checkpoint told, long first) {
         if (told.sequence() < first) {
             return Optional.of(
-                    "audit row %d is kept no more, the first is %d: compare a later one"
+                    "audit row %d has been pruned, and the oldest remaining row is %d; use a later checkpoint"
                             .formatted(told.sequence(), first));
         }
         return records.find(ROWS, id(told.sequence()))
@@ -190,7 +191,7 @@ public final class AuditChain {
                         .isPresent()
                 ? Optional.empty()
                 : Optional.of(
-                        "audit row %d is not the one that was told: this is another trail, or one restored from before it"
+                        "audit row %d does not match the checkpoint: this is a different audit trail, or it was restored from an earlier backup"
                                 .formatted(told.sequence()));
     }
 

@@ -79,8 +79,11 @@ public final class AuditKeeper {
                         new Change(Actor.controller(), "audit.cut", last, ""),
                         transaction -> chain.cut(records, transaction, oldest));
         fault.ifPresentOrElse(
-                why -> LOG.error("the audit trail is not cut, since it is not whole: {}", why),
-                () -> LOG.info("the audit trail is cut up to row {}", last));
+                why ->
+                        LOG.error(
+                                "the audit trail was not pruned because it failed verification: {}",
+                                why),
+                () -> LOG.info("pruned the audit trail up to row {}", last));
         return fault.isEmpty();
     }
 }

@@ -71,7 +71,7 @@ public final class Changes {
                 } catch (ConflictException e) {
                     if (attempt == ATTEMPTS) {
                         throw new StoreException(
-                                "cannot commit %s: the state changed %d times meanwhile"
+                                "cannot commit %s: %d attempts conflicted with concurrent changes"
                                         .formatted(change.method(), ATTEMPTS),
                                 e);
                     }
@@ -132,7 +132,7 @@ public final class Changes {
         try {
             if (!oneAtATime.tryLock(LOCK_SECONDS, TimeUnit.SECONDS)) {
                 throw new StoreException(
-                        "cannot change the state: another change holds it for more than %d s"
+                        "cannot change the state: another change has locked it for more than %d s"
                                 .formatted(LOCK_SECONDS));
             }
         } catch (InterruptedException e) {

@@ -189,7 +189,7 @@ final class BackupFile {
             InputStream clear = clear(data, passphrase);
             var objects = new JcaPGPObjectFactory(clear);
             if (!(objects.nextObject() instanceof PGPLiteralData literal)) {
-                throw new IOException("no file is in it");
+                throw new IOException("it contains no files");
             }
             opened = true;
             // the outermost stream is read to its end, since only then can its protection be
@@ -200,21 +200,21 @@ final class BackupFile {
                     entry != null;
                     entry = tar.getNextEntry()) {
                 if (!entry.isFile()) {
-                    throw new IOException("it contains what is not a plain file");
+                    throw new IOException("it contains an entry that is not a regular file");
                 }
                 visitor.entry(entry.getName(), tar);
             }
             content.transferTo(OutputStream.nullOutputStream());
             clear.transferTo(OutputStream.nullOutputStream());
             if (!data.verify() || in.read() != -1) {
-                throw new IOException("its content does not match its integrity protection");
+                throw new IOException("its content failed the integrity check");
             }
         } catch (IOException | PGPException | RuntimeException e) {
             throw new IOException(
                     opened
-                            ? "cannot read backup %s: it is damaged or cut (%s)"
+                            ? "cannot read backup %s: it is corrupt or truncated (%s)"
                                     .formatted(file, e.getMessage())
-                            : "cannot open backup %s: the passphrase is not the one it was made with, or the file is damaged"
+                            : "cannot open backup %s: the passphrase is wrong, or the file is corrupt"
                                     .formatted(file),
                     e);
         }
@@ -236,9 +236,9 @@ final class BackupFile {
                     return new SizeLimit(most).readText(tar, "the manifest");
                 }
             }
-            throw new IOException("no file is in it");
+            throw new IOException("it contains no files");
         } catch (PGPException | RuntimeException e) {
-            throw new IOException("it does not open with this passphrase", e);
+            throw new IOException("it cannot be decrypted with this passphrase", e);
         }
     }
 

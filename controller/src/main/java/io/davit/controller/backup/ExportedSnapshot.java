@@ -70,7 +70,7 @@ public record ExportedSnapshot(Snapshot snapshot, MaterialCopy material) {
         var manifest = Optional.ofNullable(files.get(SnapshotManifest.NAME));
         var spec = spec(files);
         if (manifest.isEmpty() || spec.isEmpty()) {
-            throw new IOException("it is no snapshot that Davit has exported");
+            throw new IOException("it is not a snapshot exported by Davit");
         }
         try {
             var material = below(files, SnapshotExport.MATERIAL);

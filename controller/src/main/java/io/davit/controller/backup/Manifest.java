@@ -46,7 +46,7 @@ record Manifest(
         List<Part> found = parts.stream().filter(part -> part.kind() == kind).toList();
         if (found.size() != 1) {
             throw new IllegalArgumentException(
-                    "the manifest names " + found.size() + " files of kind " + kind);
+                    "the manifest lists " + found.size() + " files of kind " + kind);
         }
         return found.getFirst();
     }

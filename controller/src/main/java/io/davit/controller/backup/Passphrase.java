@@ -27,10 +27,7 @@ public final class Passphrase {
     public static Passphrase of(Secret text) {
         if (text.revealText().length() < SHORTEST) {
             throw new IllegalArgumentException(
-                    """
-                    cannot take the passphrase: it must have at least %d characters, \
-                    since whoever holds the file may try as many as they like\
-                    """
+                    "the passphrase is too short: it must have at least %d characters to resist offline guessing"
                             .formatted(SHORTEST));
         }
         return new Passphrase(text);

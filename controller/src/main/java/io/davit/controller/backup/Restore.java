@@ -181,7 +181,7 @@ public final class Restore {
         manifest.parts().forEach(part -> named.put(part.name(), part.content()));
         if (!named.equals(found)) {
             throw new IOException(
-                    "cannot restore %s: its files are not those of its manifest".formatted(file));
+                    "cannot restore %s: its files do not match its manifest".formatted(file));
         }
         return manifest;
     }
@@ -191,7 +191,7 @@ public final class Restore {
             var format = new Json().format(text);
             if (format != Manifest.FORMAT) {
                 throw new IOException(
-                        "cannot restore %s: its format is %d, this Davit knows %d; use the Davit that made it"
+                        "cannot restore %s: it has format %d, but this version of Davit reads format %d; use the version that created it"
                                 .formatted(file, format, Manifest.FORMAT));
             }
             Manifest manifest = new Json().read(text, Manifest.class, Manifest.NAME);
@@ -221,7 +221,7 @@ public final class Restore {
                         .toList();
         if (!anywhere && !others.isEmpty()) {
             throw new IOException(
-                    "cannot restore %s: it would write %s, which is not below %s; if that is where this controller had them, add --anywhere"
+                    "cannot restore %s: it would write %s, which is outside %s; if the original controller used these paths, add --anywhere"
                             .formatted(
                                     file,
                                     Names.printable(String.join(", ", others)),
@@ -242,10 +242,7 @@ public final class Restore {
         }
         if (!existing.isEmpty()) {
             throw new IOException(
-                    """
-                    cannot restore: %s exists; a controller was made here before, and its state is never overwritten. \
-                    Move its files away if they are not wanted\
-                    """
+                    "cannot restore: %s already exists, and Davit never overwrites an existing controller's files; move them elsewhere if you no longer need them"
                             .formatted(existing.getFirst()));
         }
     }
@@ -294,7 +291,7 @@ public final class Restore {
 
     private static void requireSame(Manifest.Part part, Manifest.Content found) throws IOException {
         if (!found.equals(part.content())) {
-            throw new IOException(part.name() + " changed while it was read");
+            throw new IOException(part.name() + " changed while it was being read");
         }
     }
 
@@ -343,9 +340,10 @@ public final class Restore {
 
     private static Blocker interrupted(Manifest manifest) {
         return Blocker.of(
-                "it ran when the backup of %s was taken; how it went on is not known here"
+                "the operation was running when the backup of %s was taken, so its result is unknown"
                         .formatted(manifest.takenAt()),
-                "look with davit adopt; after davit adopt --confirm, plan and apply again");
+                "review the hosts with `davit adopt` and run `davit adopt --confirm`, then plan and"
+                        + " apply again");
     }
 
     private void place(Manifest.Part part, Path unpacked, Map<String, Secret> others)

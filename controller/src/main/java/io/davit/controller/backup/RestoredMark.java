@@ -32,7 +32,7 @@ public record RestoredMark(Instant backedUpAt, Instant restoredAt, long epoch) {
 
     /** Why calls are refused, for whoever made one. */
     public String why() {
-        return "this controller was restored from a backup of %s and acts on no host before an admin has looked; see davit adopt, then davit adopt --confirm"
+        return "this controller was restored from a backup taken at %s and changes no hosts until an admin confirms it; review with `davit adopt`, then run `davit adopt --confirm`"
                 .formatted(backedUpAt);
     }
 }

@@ -41,19 +41,20 @@ public final class SnapshotExport {
     private static final Map<String, String> FILES =
             Map.of(
                     SPEC,
-                    "the cluster's spec as it was accepted then: networks, hosts",
+                    "the cluster's accepted spec at the time of the snapshot, including networks"
+                            + " and hosts",
                     SNAPSHOT,
-                    "for etcdutl (etcdctl before 3.5) snapshot restore",
+                    "the etcd snapshot, for etcdutl snapshot restore (etcdctl before etcd 3.5)",
                     "escrow/k3s/token",
-                    "servers' token; without it k3s cannot read its bootstrap data",
+                    "the server token, which K3s needs to decrypt its bootstrap data",
                     "escrow/k3s/agent-token",
-                    "workers' token",
+                    "the agent token, which workers use to join",
                     "escrow/k3s/tls",
-                    "k3s' CAs and keys, as below server/tls of a server",
+                    "the K3s CAs and keys, laid out as in server/tls on a server",
                     "escrow/etcd",
-                    "CAs of etcd's servers and clients, and of its peers",
+                    "the CAs for etcd's server, client and peer certificates",
                     "escrow/davit",
-                    "the same for davit etcd import, with all earlier versions");
+                    "the same secrets with all earlier versions, for davit etcd import");
 
     private final Path state;
     private final Reads reads;
@@ -110,7 +111,7 @@ public final class SnapshotExport {
                         Snapshots.find(records, name)
                                 .orElseThrow(() ->
                                         new IOException(
-                                                "cannot export snapshot %s: this controller holds none of that name"
+                                                "cannot export snapshot %s: this controller has no snapshot with that name"
                                                         .formatted(name)));
                 var export = new SnapshotExport(state, records, secrets, version, clock, random);
                 BackupFile.write(target, passphrase, export.entries(snapshot), random);
@@ -144,7 +145,7 @@ public final class SnapshotExport {
                     .isPresent();
         } catch (IOException e) {
             LOG.info(
-                    "a file that is named like a snapshot of {} is none: {}",
+                    "ignoring a file that is named like a snapshot of {} but is not one: {}",
                     cluster,
                     e.getMessage());
             return false;
@@ -159,7 +160,7 @@ public final class SnapshotExport {
         var material = MaterialCopy.of(reads, secrets, cluster);
         if (escrow.isEmpty() || material.isEmpty()) {
             throw new IOException(
-                    "cannot export snapshot %s: this controller has no keys of cluster %s"
+                    "cannot export snapshot %s: this controller has no keys for cluster %s"
                             .formatted(snapshot.name(), cluster));
         }
         var manifest =

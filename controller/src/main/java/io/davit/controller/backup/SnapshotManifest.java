@@ -82,16 +82,16 @@ public record SnapshotManifest(
             int format = json.format(text);
             if (format != FORMAT) {
                 throw new IOException(
-                        "its format is %d, this Davit knows %d; use the Davit that made it"
+                        "it has format %d, but this version of Davit reads format %d; use the version that created it"
                                 .formatted(format, FORMAT));
             }
             var manifest = json.read(withDefaults(json, text), SnapshotManifest.class, NAME);
             if (!Names.isDnsName(manifest.cluster()) || !Names.isLabel(manifest.name())) {
-                throw new IOException("it is of no cluster of Davit's");
+                throw new IOException("its manifest does not describe a valid Davit cluster");
             }
             return manifest;
         } catch (StoreException | IllegalArgumentException e) {
-            throw new IOException("it is no snapshot of Davit's: " + e.getMessage(), e);
+            throw new IOException("it is not a Davit snapshot: " + e.getMessage(), e);
         }
     }
 

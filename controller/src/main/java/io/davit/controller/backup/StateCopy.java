@@ -95,7 +95,7 @@ final class StateCopy implements AutoCloseable {
             }
         }
         throw new IOException(
-                "cannot read state %s: it changed each of the %d times that it was read; try again"
+                "cannot read state %s: it changed during each of %d attempts to read it; try again"
                         .formatted(state.resolve(SqliteStore.FILE_NAME), READINGS));
     }
 

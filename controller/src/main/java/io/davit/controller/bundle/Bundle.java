@@ -72,23 +72,25 @@ public final class Bundle {
             for (BundleItem item : manifest.items()) {
                 var entry =
                         tar.next()
-                                .orElseThrow(
-                                        () -> new BadBundleException("it has no " + item.path()));
+                                .orElseThrow(() ->
+                                        new BadBundleException(
+                                                "it does not contain " + item.path()));
                 if (!entry.name().equals(item.path())) {
                     throw new BadBundleException(
-                            "it has %s where the manifest has %s"
+                            "it contains %s where the manifest lists %s"
                                     .formatted(entry.name(), item.path()));
                 }
                 if (entry.sizeBytes() != item.sizeBytes()) {
                     throw new BadBundleException(
-                            "its %s has %d bytes, the manifest says %d"
+                            "its file %s has %d bytes, but the manifest says %d"
                                     .formatted(item.path(), entry.sizeBytes(), item.sizeBytes()));
                 }
                 visitor.visit(item, tar.content());
             }
             var more = tar.next();
             if (more.isPresent()) {
-                throw new BadBundleException("the manifest does not name its " + more.get().name());
+                throw new BadBundleException(
+                        "the manifest does not list the file " + more.get().name());
             }
             return manifest;
         }
@@ -124,7 +126,7 @@ public final class Bundle {
                                     HexFormat.of().formatHex(digest.getMessageDigest().digest());
                             if (!actual.equals(item.sha256())) {
                                 throw new BadBundleException(
-                                        "its %s has SHA-256 %s, the manifest says %s"
+                                        "its file %s has SHA-256 %s, but the manifest says %s"
                                                 .formatted(item.path(), actual, item.sha256()));
                             }
                         });
@@ -141,12 +143,11 @@ public final class Bundle {
             throws BadBundleException {
         if (checksums == null) {
             throw new BadBundleException(
-                    "it has no checksums of their publisher for " + item.path());
+                    "it does not contain the publisher's checksums for " + item.path());
         }
         if (!checksums.of(item.fileName()).equals(java.util.Optional.of(item.sha256()))) {
             throw new BadBundleException(
-                    "its %s is not the one that its publisher's checksums are for"
-                            .formatted(item.path()));
+                    "its file %s does not match the publisher's checksum".formatted(item.path()));
         }
     }
 
@@ -160,7 +161,7 @@ public final class Bundle {
     private static Checksums checksums(InputStream content) throws IOException, BadBundleException {
         byte[] bytes = content.readNBytes(Checksums.LONGEST + 1);
         if (bytes.length > Checksums.LONGEST) {
-            throw new BadBundleException("one of its checksum files is too long");
+            throw new BadBundleException("one of its checksum files is too large");
         }
         return Checksums.parse(new String(bytes, StandardCharsets.UTF_8));
     }

@@ -93,7 +93,7 @@ public final class BundleExport {
     public Made run(Wanted wanted, Path target, String version, LocalDate today)
             throws IOException, ArtifactException, BadBundleException, InterruptedException {
         if (Files.exists(target)) {
-            throw new IOException(target + " exists already");
+            throw new IOException(target + " already exists");
         }
         Path folder = workFolder(target.toAbsolutePath());
         var items = new ArrayList<BundleItem>();
@@ -126,8 +126,8 @@ public final class BundleExport {
         var against = OwnFolder.make(folder);
         if (against.isPresent()) {
             throw new ArtifactException(
-                    "%s is not a folder to work in: %s".formatted(folder, against.get()),
-                    "look what it is and remove it, or name another FILE");
+                    "cannot use %s as a working directory: %s".formatted(folder, against.get()),
+                    "inspect and remove it, or choose a different output file");
         }
         return folder;
     }
@@ -177,7 +177,7 @@ public final class BundleExport {
                                             && item.arch().equals(arch));
             if (wanted.withImages() && !there) {
                 throw new BadBundleException(
-                        "the source has no images archive of K3s %s for %s; without it pods need a registry (--without-images, if the site has one)"
+                        "the download source has no image archive for K3s %s on %s; if the site has a registry with these images, add --without-images"
                                 .formatted(wanted.k3s(), arch));
             }
         }

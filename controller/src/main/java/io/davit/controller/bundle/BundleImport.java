@@ -85,7 +85,8 @@ public final class BundleImport {
         for (ArtifactFile kept : files) {
             if (store.file(kept.sha256()).isEmpty()) {
                 throw new BadBundleException(
-                        kept.fileName() + " was removed meanwhile; import it again");
+                        kept.fileName()
+                                + " was removed during the import; import the bundle again");
             }
         }
         return new Taken(manifest, files, added.size());

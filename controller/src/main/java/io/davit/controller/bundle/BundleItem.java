@@ -107,24 +107,25 @@ public record BundleItem(
     /** What is wrong with it, if anything. */
     Optional<String> problem() {
         if (!KINDS.contains(kind)) {
-            return Optional.of("this Davit knows no such kind; a newer one made it?");
+            return Optional.of(
+                    "its kind is unknown; a newer version of Davit may have created the bundle");
         }
         if (!isVersion()) {
             return Optional.of(
-                    "its version is \"%s\", not %s"
+                    "its version is \"%s\"; expected %s"
                             .formatted(Names.printable(version), versionForm()));
         }
         if (!(kind.equals(ETCD_CHECKSUMS) ? arch.equals("all") : ARCHS.contains(arch))) {
             return Optional.of("its architecture is neither amd64 nor arm64");
         }
         if (!fileNames().matcher(fileName).matches() || !StrictTar.isName(path())) {
-            return Optional.of("no file of this kind has this name");
+            return Optional.of("its file name is not valid for this kind");
         }
         if (!SHA256.matcher(sha256).matches()) {
             return Optional.of("its SHA-256 is not 64 lower-case hex digits");
         }
         if (sizeBytes <= 0 || sizeBytes > StrictTar.LONGEST_FILE) {
-            return Optional.of("its size is " + sizeBytes);
+            return Optional.of("its size of " + sizeBytes + " bytes is out of range");
         }
         boolean named =
                 packages.entrySet().stream()
@@ -133,22 +134,22 @@ public record BundleItem(
                                         && PACKAGE_VERSION.matcher(entry.getValue()).matches());
         if (!named) {
             return Optional.of(
-                    "its packages are %s, not names with versions"
+                    "its package list %s is invalid; expected names with versions"
                             .formatted(Names.printable(packages.toString())));
         }
         if (packages.isEmpty() == kind.equals(OS_PACKAGES)) {
             return Optional.of(
                     packages.isEmpty()
-                            ? "it names no packages"
-                            : "it names packages, which only a set of OS packages has");
+                            ? "it lists no packages"
+                            : "it lists packages, but is not a set of OS packages");
         }
         return Optional.empty();
     }
 
     private String versionForm() {
         return switch (product()) {
-            case K3S -> "one such as v1.34.1+k3s1";
-            case ETCD -> "one such as 3.5.16";
+            case K3S -> "a version such as v1.34.1+k3s1";
+            case ETCD -> "a version such as 3.5.16";
             default -> "one of " + String.join(", ", new TreeSet<>(OsRelease.KNOWN));
         };
     }

@@ -48,7 +48,7 @@ public record BundleManifest(int format, String madeOn, String madeBy, List<Bund
             var json = new Json();
             if (json.format(text) != FORMAT) {
                 throw new BadBundleException(
-                        "its format is %d, this Davit reads %d"
+                        "it has format %d, but this version of Davit reads format %d"
                                 .formatted(json.format(text), FORMAT));
             }
             manifest = json.read(text, BundleManifest.class, NAME);
@@ -56,11 +56,13 @@ public record BundleManifest(int format, String madeOn, String madeBy, List<Bund
             throw new BadBundleException(String.valueOf(e.getMessage()), e);
         }
         if (manifest.items().isEmpty() || manifest.items().size() > MOST_ITEMS) {
-            throw new BadBundleException("it names %d files".formatted(manifest.items().size()));
+            throw new BadBundleException(
+                    "its manifest lists an invalid number of files: %d"
+                            .formatted(manifest.items().size()));
         }
         if (!manifest.madeOn().matches("\\d{4}-\\d\\d-\\d\\d")) {
             throw new BadBundleException(
-                    "its madeOn is \"%s\", not a date such as 2026-12-31"
+                    "its field madeOn is \"%s\"; expected a date such as 2026-12-31"
                             .formatted(Names.printable(manifest.madeOn())));
         }
         var paths = new HashSet<String>();
@@ -74,12 +76,13 @@ public record BundleManifest(int format, String madeOn, String madeBy, List<Bund
                                 .formatted(what, Names.printable(item.fileName()), problem.get()));
             }
             if (!paths.add(item.path())) {
-                throw new BadBundleException(what + " is there twice");
+                throw new BadBundleException(what + " is listed twice");
             }
         }
         for (BundleItem item : manifest.items()) {
             if (item.kind().equals(BundleItem.K3S_IMAGES) && !manifest.hasProgram(item)) {
-                throw new BadBundleException("it has images of K3s without " + item.version());
+                throw new BadBundleException(
+                        "it contains K3s images but not the K3s binary " + item.version());
             }
         }
         return manifest;

@@ -38,7 +38,7 @@ record PackageIndex(List<Deb> debs) {
                         .formatted(
                                 field(fields, "Package"), version, field(fields, "Architecture"));
         if (!FILE.matcher(file).matches()) {
-            throw new BadBundleException("no package file can be called " + file);
+            throw new BadBundleException("invalid package file name " + file);
         }
         return file;
     }
@@ -69,7 +69,7 @@ record PackageIndex(List<Deb> debs) {
             String size = field(fields, "Size");
             if (!FILE.matcher(file).matches() || !size.matches("[0-9]{1,11}")) {
                 throw new BadBundleException(
-                        "its index has the file \"%s\" of size \"%s\", not NAME.deb and a number of bytes"
+                        "its package index lists the file \"%s\" with size \"%s\"; expected NAME.deb and a number of bytes"
                                 .formatted(Names.printable(file), Names.printable(size)));
             }
             debs.add(
@@ -89,7 +89,7 @@ record PackageIndex(List<Deb> debs) {
         var files = new LinkedHashMap<String, Deb>();
         for (Deb deb : debs) {
             if (files.put(deb.file(), deb) != null) {
-                throw new BadBundleException("its index has " + deb.file() + " twice");
+                throw new BadBundleException("its package index lists " + deb.file() + " twice");
             }
         }
         return files;
@@ -114,7 +114,7 @@ record PackageIndex(List<Deb> debs) {
     private static String field(Map<String, String> fields, String name) throws BadBundleException {
         String value = fields.get(name);
         if (value == null || value.isEmpty()) {
-            throw new BadBundleException("a package has no " + name);
+            throw new BadBundleException("a package has no field " + name);
         }
         return value;
     }

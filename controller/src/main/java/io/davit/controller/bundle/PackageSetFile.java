@@ -79,12 +79,13 @@ final class PackageSetFile {
         var found = new TreeMap<String, String>();
         for (PackageIndex.Deb deb : index.debs()) {
             if (WANTED.contains(deb.name()) && found.put(deb.name(), deb.version()) != null) {
-                throw new BadBundleException("it has " + deb.name() + " twice");
+                throw new BadBundleException("it contains the package " + deb.name() + " twice");
             }
         }
         if (!found.keySet().containsAll(WANTED)) {
             throw new BadBundleException(
-                    "it has %s, and not all of %s".formatted(found.keySet(), WANTED));
+                    "it contains the packages %s, but needs all of %s"
+                            .formatted(found.keySet(), WANTED));
         }
         return found;
     }
@@ -107,7 +108,8 @@ final class PackageSetFile {
                 || !second.get().name().equals(PackageIndex.RELEASE)
                 || !Arrays.equals(tar.content().readNBytes(release.length + 1), release)) {
             throw new BadBundleException(
-                    "%s has no %s for its index".formatted(item.path(), PackageIndex.RELEASE));
+                    "%s has no %s file that matches its package index"
+                            .formatted(item.path(), PackageIndex.RELEASE));
         }
         var index = PackageIndex.parse(new String(bytes, StandardCharsets.UTF_8));
         var missing = index.byFile();
@@ -115,7 +117,7 @@ final class PackageSetFile {
             var deb = missing.remove(entry.get().name());
             if (deb == null) {
                 throw new BadBundleException(
-                        "the index of %s does not name its %s"
+                        "the package index of %s does not list the file %s"
                                 .formatted(item.path(), entry.get().name()));
             }
             var digest = new DigestInputStream(tar.content(), Digests.sha256());
@@ -125,23 +127,23 @@ final class PackageSetFile {
                             .formatHex(digest.getMessageDigest().digest())
                             .equals(deb.sha256())) {
                 throw new BadBundleException(
-                        "in %s the file %s is not the one of its index"
+                        "in %s, the file %s does not match the package index"
                                 .formatted(item.path(), deb.file()));
             }
             if (!List.of("all", item.arch()).contains(deb.arch())) {
                 throw new BadBundleException(
-                        "in %s the file %s is for %s"
+                        "in %s, the file %s is for the wrong architecture %s"
                                 .formatted(item.path(), deb.file(), deb.arch()));
             }
         }
         if (!missing.isEmpty()) {
             throw new BadBundleException(
-                    "%s has no %s"
+                    "%s does not contain %s"
                             .formatted(item.path(), new ArrayList<>(missing.keySet()).getFirst()));
         }
         if (!wanted(index).equals(item.packages())) {
             throw new BadBundleException(
-                    "%s has %s, the manifest says %s"
+                    "%s contains %s, but the manifest says %s"
                             .formatted(item.path(), wanted(index), item.packages()));
         }
     }

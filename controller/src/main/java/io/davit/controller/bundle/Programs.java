@@ -49,7 +49,7 @@ interface Programs {
                 try {
                     if (!process.waitFor(PATIENCE.toMinutes(), TimeUnit.MINUTES)) {
                         throw new IOException(
-                                "%s: no end after %d min"
+                                "%s: timed out after %d min"
                                         .formatted(argv.getFirst(), PATIENCE.toMinutes()));
                     }
                 } finally {
@@ -59,7 +59,7 @@ interface Programs {
                 if (process.exitValue() != 0) {
                     List<String> lines = said.strip().lines().toList();
                     throw new IOException(
-                            "%s ended with %d: %s"
+                            "%s exited with status %d: %s"
                                     .formatted(
                                             argv.getFirst(),
                                             process.exitValue(),

@@ -45,7 +45,7 @@ public final class Acceptance {
     private static final Table<RequestDocument> REQUESTS =
             new Table<>("apply-request", RequestDocument.class);
 
-    static final String CHANGED = "the cluster was changed by somebody else since this was planned";
+    static final String CHANGED = "another operation changed the cluster after this plan was made";
 
     private final Changes changes;
     private final Records records;
@@ -132,7 +132,7 @@ public final class Acceptance {
                         Actor.controller(),
                         "cluster.step-in",
                         "cluster/" + cluster,
-                        standIn.text() + ", which was at " + standIn.formerly()),
+                        standIn.text() + ", previously at " + standIn.formerly()),
                 "",
                 seen,
                 new String(yaml, StandardCharsets.UTF_8),

@@ -161,7 +161,7 @@ public final class AcceptedClusters implements ClusterStore {
                     if (!now.runningOperation().equals(Optional.of(operation.id()))
                             || now.record().generation() != operation.generation()) {
                         throw new IllegalStateException(
-                                "cannot go on with operation %s: cluster %s is another one's"
+                                "cannot continue operation %s: another operation has taken over cluster %s"
                                         .formatted(operation.id(), now.name()));
                     }
                     transaction.put(ClusterDocument.TABLE, now.name(), now.withSpec(next.yaml()));
@@ -224,7 +224,10 @@ public final class AcceptedClusters implements ClusterStore {
         PoolMember.of(transaction, document.name()).forEach(member -> bound.add(member.name()));
         if (!bound.isEmpty()) {
             throw new IllegalStateException(
-                    "cannot end cluster " + document.name() + ": still bound are " + bound);
+                    "cannot remove cluster "
+                            + document.name()
+                            + ": these hosts are still bound: "
+                            + bound);
         }
         Pools.end(transaction, document.name());
         transaction

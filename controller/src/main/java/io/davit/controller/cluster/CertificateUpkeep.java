@@ -65,7 +65,7 @@ public final class CertificateUpkeep implements AutoCloseable {
                 try {
                     renew(name);
                 } catch (RuntimeException e) {
-                    LOG.error("cannot look after the certificates of cluster {}", name, e);
+                    LOG.error("cannot check the certificates of cluster {} for renewal", name, e);
                 }
             }
         }
@@ -75,7 +75,7 @@ public final class CertificateUpkeep implements AutoCloseable {
         if (lifecycle.run(Actor.controller(), new Request.RenewCertificates(cluster))
                 instanceof ClusterLifecycle.Started(var operation)) {
             LOG.info(
-                    "certificates of cluster {} end soon: operation {} renews them",
+                    "certificates of cluster {} expire soon; operation {} renews them",
                     cluster,
                     operation);
         }

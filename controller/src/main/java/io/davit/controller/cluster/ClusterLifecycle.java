@@ -166,7 +166,7 @@ public final class ClusterLifecycle {
             if (answered.answer() instanceof Invalid invalid) {
                 return invalid;
             }
-            throw new IllegalStateException("a preview ended early", answered);
+            throw new IllegalStateException("the plan preview stopped unexpectedly", answered);
         }
     }
 
@@ -208,7 +208,8 @@ public final class ClusterLifecycle {
             throw refused(
                     Blocker.of(
                             "operation %s is %s".formatted(id, why.cause()),
-                            "%s; davit operations cancel %s ends it".formatted(why.remedy(), id)));
+                            "%s; to cancel the operation, run `davit operations cancel %s`"
+                                    .formatted(why.remedy(), id)));
         }
     }
 
@@ -217,14 +218,14 @@ public final class ClusterLifecycle {
         if (!fields.isEmpty() && !AccessLevel.ADMIN.isThatOf(actor)) {
             throw refused(
                     Blocker.of(
-                            "%s %s access level admin, %s has %s"
+                            "%s %s the access level admin, but %s has the level %s"
                                     .formatted(
                                             String.join(", ", fields),
                                             fields.size() == 1 ? "needs" : "need",
                                             actor.name(),
                                             actor.access()),
-                            "let an admin apply it: such fields can give anybody root on the"
-                                    + " hosts"));
+                            "ask an admin to apply the spec; these fields can grant root access to"
+                                    + " the hosts"));
         }
     }
 
@@ -275,9 +276,9 @@ public final class ClusterLifecycle {
             case Request.TakeSnapshot _ when wanted.record().restoreIsUnderWay() ->
                     throw refused(
                             Blocker.of(
-                                    "a restore is under way, and nobody knows which token opens the"
-                                            + " data",
-                                    "bring it to its end first: davit apply"));
+                                    "a restore is in progress, and it is not yet known which token"
+                                            + " decrypts the restored data",
+                                    "finish the restore first with `davit apply`"));
             case Request.TakeSnapshot _ ->
                     switch (snapshots.choose(wanted.accepted())) {
                         case SnapshotSource.Chosen(var host, _) ->
@@ -307,7 +308,8 @@ public final class ClusterLifecycle {
         wanted.standIns().forEach(it -> warnings.add(it.text() + ": " + it.request()));
         if (approval.restore().isPresent() && !wanted.changes().isEmpty()) {
             warnings.add(
-                    "the cluster's file changes, and yours has to afterwards: "
+                    "this changes the cluster's accepted spec; afterwards, update these fields in"
+                            + " your own copy: "
                             + wanted.changes().stream()
                                     .map(FieldChange::path)
                                     .collect(Collectors.joining(", ")));
@@ -315,8 +317,8 @@ public final class ClusterLifecycle {
         LeastVersions approved = approval.leastVersions();
         if (!clusters.owedVersions(wanted.record()).atLeast(approved).equals(approved)) {
             warnings.add(
-                    "an evicted machine still knows the cluster's credentials: the first apply"
-                            + " changes them that finds all servers and members");
+                    "an evicted machine still has the cluster's credentials; they are rotated in"
+                            + " the first apply that finds all servers and etcd members online");
         }
         return warnings;
     }
@@ -371,7 +373,10 @@ public final class ClusterLifecycle {
     private static Optional<Blocker> anotherPlan(String seen, Plan plan) {
         return seen.isEmpty() || seen.equals(plan.digest())
                 ? Optional.empty()
-                : Optional.of(lookAgain("the plan is no longer " + Names.printable(seen)));
+                : Optional.of(
+                        lookAgain(
+                                "the plan has changed and no longer has the digest "
+                                        + Names.printable(seen)));
     }
 
     /** An upgrade begins with one: somebody has to give it, and there has to be room here. */
@@ -396,9 +401,9 @@ public final class ClusterLifecycle {
                 .findFirst()
                 .map(name ->
                         Blocker.of(
-                                        "it was given up as unreachable, but no host of this name"
-                                                + " is to be removed",
-                                        "leave --unreachable out, or check the name")
+                                        "--unreachable names this host, but the plan does not"
+                                                + " remove a host with this name",
+                                        "omit --unreachable, or check the name")
                                 .at(name));
     }
 
@@ -495,7 +500,7 @@ public final class ClusterLifecycle {
         switch (answer) {
             case Acceptance.Accepted _ ->
                     LOG.info(
-                            "operation {} of cluster {} is accepted: generation {}, {} steps",
+                            "accepted operation {} for cluster {}: generation {}, {} steps",
                             operation.id(),
                             operation.cluster(),
                             operation.generation(),
@@ -507,7 +512,7 @@ public final class ClusterLifecycle {
             case Acceptance.HostTaken(var host, var id, var cluster) ->
                     throw refused(
                             lookAgain(
-                                            "host %s was bound in cluster %s meanwhile"
+                                            "host %s was bound to cluster %s after this plan was made"
                                                     .formatted(id, cluster))
                                     .at(host));
         }
@@ -518,18 +523,18 @@ public final class ClusterLifecycle {
         try {
             operations.start(operation);
         } catch (OperationRefusedException e) {
-            throw refused(Blocker.of(String.valueOf(e.getMessage()), "ask again"));
+            throw refused(Blocker.of(String.valueOf(e.getMessage()), "run the command again"));
         }
     }
 
     private static Blocker busy(String operation) {
         return Blocker.of(
-                "operation " + operation + " runs on this cluster",
-                "davit operations watch " + operation + ", or cancel it first");
+                "operation " + operation + " is already running on this cluster",
+                "wait for it with `davit operations watch " + operation + "`, or cancel it first");
     }
 
     private static Blocker lookAgain(String cause) {
-        return Blocker.of(cause, "look at it again: davit plan");
+        return Blocker.of(cause, "review the new plan with `davit plan`");
     }
 
     private static AnsweredException refused(Blocker why) {

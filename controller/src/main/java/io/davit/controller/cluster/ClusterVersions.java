@@ -187,7 +187,7 @@ public final class ClusterVersions {
             return clusters.find(cluster)
                     .map(it -> version.apply(it.spec().cluster()))
                     .filter(stillWanted)
-                    .map(it -> new Chosen<>(it, "kept since the cluster was accepted"));
+                    .map(it -> new Chosen<>(it, "unchanged from the accepted spec"));
         }
 
         private <V> Optional<Choice<V>> earlier(

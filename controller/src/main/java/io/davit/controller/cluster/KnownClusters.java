@@ -34,6 +34,6 @@ public final class KnownClusters {
                 Status.NOT_FOUND,
                 "there is no cluster %s%s"
                         .formatted(Names.printable(cluster), Nearest.hint(cluster, known)),
-                "davit clusters lists them");
+                "run `davit clusters` to list the clusters");
     }
 }

@@ -85,7 +85,11 @@ public final class PeriodicTask implements AutoCloseable {
         try {
             return look.once();
         } catch (RuntimeException e) {
-            LOG.error("{}: a look failed; the next is in {} s", name, afterFailure.toSeconds(), e);
+            LOG.error(
+                    "{}: periodic check failed; next check in {} s",
+                    name,
+                    afterFailure.toSeconds(),
+                    e);
             return afterFailure;
         }
     }

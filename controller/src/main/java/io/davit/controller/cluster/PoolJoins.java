@@ -184,7 +184,7 @@ public final class PoolJoins implements AutoCloseable {
             var request = new Request.JoinPool(cluster, joining.keySet());
             switch (lifecycle.run(Actor.controller(), request)) {
                 case ClusterLifecycle.Started(var operation) -> {
-                    LOG.info("operation {} joins {}", operation, joining.keySet());
+                    LOG.info("operation {} adds pool members: {}", operation, joining.keySet());
                     return;
                 }
                 case ClusterLifecycle.Refused _ when clusters.running(cluster).isPresent() -> {
@@ -197,7 +197,8 @@ public final class PoolJoins implements AutoCloseable {
                     return;
                 }
                 case ClusterLifecycle.Invalid _ ->
-                        throw new IllegalStateException("joining a pool reads no spec");
+                        throw new IllegalStateException(
+                                "internal error: a pool join reported an invalid spec");
             }
         }
     }
@@ -247,15 +248,15 @@ public final class PoolJoins implements AutoCloseable {
                 .formatted(
                         failure(join, operations),
                         join.attempts() >= MOST
-                                ? "it is not tried again by itself: davit apply"
-                                : "tried again in " + pause(join).toSeconds() + " s");
+                                ? "no more automatic retries; run `davit apply` to try again"
+                                : "retrying in " + pause(join).toSeconds() + " s");
     }
 
     /** Why a member has not joined, for people; an attempt has been made. */
     public static String failure(PoolJoin join, OperationStore operations) {
         var operation = operation(join, operations);
         String cause = operation.map(it -> cause(it, join.name())).orElse(join.why());
-        return "it could not join its pool, attempt %d of %d%s: %s"
+        return "the host could not join its pool, attempt %d of %d%s: %s"
                 .formatted(
                         join.attempts(),
                         MOST,
@@ -273,7 +274,7 @@ public final class PoolJoins implements AutoCloseable {
                 .findFirst()
                 .or(() -> operation.causes().stream().findFirst())
                 .map(Blocker::cause)
-                .or(() -> Optional.of("it ended as " + operation.state()))
+                .or(() -> Optional.of("the operation finished in state " + operation.state()))
                 .get();
     }
 

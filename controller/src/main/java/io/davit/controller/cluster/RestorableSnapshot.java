@@ -22,7 +22,7 @@ final class RestorableSnapshot {
      */
     private static final long REVISIONS = 1_000_000_000;
 
-    private static final String WITH_VERSIONS = "add --with-versions, or take an older one";
+    private static final String WITH_VERSIONS = "add --with-versions, or choose an older snapshot";
 
     private RestorableSnapshot() {}
 
@@ -43,9 +43,9 @@ final class RestorableSnapshot {
         return lines.stream()
                 .map(it ->
                         Blocker.of(
-                                "a restore is under way, and an older version may not read its"
-                                        + " data",
-                                "first write %s, and apply".formatted(it)))
+                                "a restore is in progress, and an older version may not be able to"
+                                        + " read the restored data",
+                                "first set %s in the spec and apply".formatted(it)))
                 .toList();
     }
 
@@ -56,20 +56,22 @@ final class RestorableSnapshot {
             throws AnsweredException {
         if (held.isEmpty() || !held.get().cluster().equals(wanted.name())) {
             throw refused(
-                    "this controller does not hold snapshot %s of cluster %s"
+                    "this controller has no snapshot %s of cluster %s"
                             .formatted(request.snapshot(), wanted.name()),
-                    "davit etcd snapshots %s lists those that it holds".formatted(wanted.name()));
+                    "run `davit etcd snapshots %s` to list the available snapshots"
+                            .formatted(wanted.name()));
         }
         var snapshot = held.get();
         if (!(wanted.record().etcd() instanceof EtcdState.Bootstrapped)) {
             throw refused(
-                    "etcd of this cluster has never been up", "bring it up first: davit apply");
+                    "this cluster's etcd has never been started",
+                    "create the cluster first with `davit apply`");
         }
         var now = wanted.spec().cluster().etcdVersion();
         var then = EtcdVersion.parse(snapshot.content().etcdVersion());
         if (then.isPresent() && !now.atLeast(then.get().major(), then.get().minor())) {
             throw refused(
-                    "the snapshot is of etcd %s, and etcd %s does not read it"
+                    "the snapshot was taken with etcd %s, and etcd %s cannot read it"
                             .formatted(then.get(), now),
                     WITH_VERSIONS);
         }
@@ -78,7 +80,7 @@ final class RestorableSnapshot {
                 .filter(it -> !k3s.atLeast(it.major(), it.minor()))
                 .isPresent()) {
             throw refused(
-                    "the snapshot is of k3s %s, and %s may not know what that has written"
+                    "the snapshot was taken with K3s %s, and %s may not be able to read its data"
                             .formatted(snapshot.origin().k3sVersion(), k3s),
                     WITH_VERSIONS);
         }

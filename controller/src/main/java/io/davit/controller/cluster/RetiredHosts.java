@@ -164,10 +164,11 @@ public final class RetiredHosts implements AutoCloseable {
                     case BatchEnd.ContactLost _ -> Optional.<StepOutcome>empty();
                     case BatchEnd.Refused refused ->
                             Optional.<StepOutcome>of(
-                                    new StepOutcome.Blocked(refused.why(), "see its log"));
+                                    new StepOutcome.Blocked(
+                                            refused.why(), "check the agent's log on the host"));
                 };
         outcome.ifPresentOrElse(
-                it -> told(host, data, it), () -> failed(host, "its agent gave no result"));
+                it -> told(host, data, it), () -> failed(host, "the agent returned no result"));
     }
 
     private static Command command(HostId host, Disposal data) {
@@ -207,13 +208,13 @@ public final class RetiredHosts implements AutoCloseable {
 
     private void failed(HostId host, String why) {
         failedAt.put(host, timer.moment());
-        String text = "it is retired and cannot be wiped: " + why;
+        String text = "cannot clean up the retired host: " + why;
         LOG.warn("host {}: {}", host, text);
         events.add(
                 host,
                 EventLog.Kind.FAILED,
                 WORKER,
-                text + "; tried again in " + PAUSE.toSeconds() + " s");
+                text + "; retrying in " + PAUSE.toSeconds() + " s");
     }
 
     /** Keeps how the one step ended. */

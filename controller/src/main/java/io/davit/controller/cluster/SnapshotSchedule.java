@@ -96,11 +96,12 @@ public final class SnapshotSchedule implements AutoCloseable {
             case ClusterLifecycle.Started(var operation) ->
                     LOG.info("operation {} takes a snapshot of cluster {}", operation, cluster);
             case ClusterLifecycle.Refused(var why) ->
-                    LOG.warn("no snapshot of cluster {} can be taken now: {}", cluster, why);
+                    LOG.warn("cannot take a snapshot of cluster {} now: {}", cluster, why);
             case ClusterLifecycle.Invalid _,
                     ClusterLifecycle.NothingToDo _,
                     ClusterLifecycle.AsksFirst _ ->
-                    throw new IllegalStateException("a snapshot is one step");
+                    throw new IllegalStateException(
+                            "internal error: unexpected result of a scheduled snapshot");
         }
     }
 

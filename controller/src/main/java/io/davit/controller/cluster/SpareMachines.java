@@ -56,7 +56,7 @@ public final class SpareMachines implements AutoCloseable {
     /** Machines in one attempt: what speaks against some is mostly about none of them. */
     private static final int MOST = 3;
 
-    private static final String NONE = "no spare machine takes its place: ";
+    private static final String NONE = "not replaced by a spare machine: ";
 
     private final ClusterLifecycle lifecycle;
     private final AcceptedClusters clusters;
@@ -116,7 +116,7 @@ public final class SpareMachines implements AutoCloseable {
                 look(cluster, hosts);
             } catch (RuntimeException e) {
                 LOG.error(
-                        "cannot look after lost hosts of cluster {}",
+                        "cannot check cluster {} for lost hosts",
                         cluster.spec().cluster().name(),
                         e);
             }
@@ -144,7 +144,7 @@ public final class SpareMachines implements AutoCloseable {
     private Optional<String> against(AcceptedCluster cluster) {
         var machines = cluster.bindings().byName().values();
         if (3 * machines.stream().filter(away::containsKey).count() > machines.size()) {
-            return Optional.of("more than a third of the cluster's hosts are away");
+            return Optional.of("more than a third of the cluster's hosts are offline");
         }
         return operations
                 .newest(
@@ -154,7 +154,7 @@ public final class SpareMachines implements AutoCloseable {
                                         && it.approval().snapshot().isEmpty())
                 .filter(it -> it.state() != OperationState.DONE)
                 .filter(it -> it.state() != OperationState.INCOMPLETE) // it waits for such a host
-                .map(it -> "operation %s has not come to its end".formatted(it.id()));
+                .map(it -> "operation %s has not finished".formatted(it.id()));
     }
 
     /** Those whose places may be given away now. */
@@ -212,7 +212,7 @@ public final class SpareMachines implements AutoCloseable {
                     tell(
                             cluster,
                             lost,
-                            "spare machine %s at %s takes its place (operation %s)"
+                            "spare machine %s at %s replaces the host (operation %s)"
                                     .formatted(spare.hostId(), spare.peerAddress(), operation));
                     return true;
                 }
@@ -221,7 +221,9 @@ public final class SpareMachines implements AutoCloseable {
                 case ClusterLifecycle.Invalid(var problems) ->
                         problems.stream().map(Problem::message).forEach(why::add);
                 case ClusterLifecycle.NothingToDo _, ClusterLifecycle.AsksFirst _ ->
-                        throw new IllegalStateException("the cluster's file has approved it");
+                        throw new IllegalStateException(
+                                "internal error: a replacement that the spec allows asked for"
+                                        + " approval");
             }
         }
         tell(
@@ -229,7 +231,8 @@ public final class SpareMachines implements AutoCloseable {
                 lost,
                 NONE
                         + (why.isEmpty()
-                                ? "none is there of its architecture and with as much memory"
+                                ? "no spare machine has the same architecture and at least as much"
+                                        + " memory"
                                 : String.join("; ", why)));
         return false;
     }
@@ -245,7 +248,7 @@ public final class SpareMachines implements AutoCloseable {
                                 ? agents.observe(host.hostId(), ASK)
                                 : host);
             } catch (HostAwayException e) {
-                LOG.debug("spare machine {} does not answer", host.hostId(), e);
+                LOG.debug("spare machine {} does not respond", host.hostId(), e);
             }
         }
         return asked;
@@ -256,7 +259,7 @@ public final class SpareMachines implements AutoCloseable {
         away.put(lost.id(), new Absence(lost.absence().since(), Optional.of(timer.moment()), text));
         if (!lost.absence().told().equals(text)) {
             LOG.warn(
-                    "{} of cluster {} is away: {}",
+                    "{} of cluster {} is offline: {}",
                     lost.host().name(),
                     cluster.spec().cluster().name(),
                     text);

@@ -24,13 +24,12 @@ public record StandIn(String host, String address, String formerly, Instant sinc
 
     /** What a person is to do, in one line. */
     public String request() {
-        return "write address: %s into the cluster's file, where %s has %s"
+        return "set address: %s for host %s in your spec, instead of %s"
                 .formatted(address, host, formerly);
     }
 
     /** What has happened, in one line. */
     public String text() {
-        return "a spare machine at %s has had the place of %s since %s"
-                .formatted(address, host, since);
+        return "the spare machine %s replaced %s at %s".formatted(address, host, since);
     }
 }

@@ -91,7 +91,7 @@ public final class StoredOperations implements OperationStore {
         }
         if (!holds && cluster.runningOperation().isPresent()) {
             throw new IllegalStateException(
-                    "cannot run operation %s: %s runs on this cluster"
+                    "cannot run operation %s: operation %s is already running on this cluster"
                             .formatted(operation.id(), cluster.runningOperation().get()));
         }
         return next.withRunning(Optional.of(operation.id()));
@@ -142,8 +142,8 @@ public final class StoredOperations implements OperationStore {
             } catch (ConflictException e) {
                 if (attempt == 16) {
                     throw new IllegalStateException(
-                            "cannot write the steps of an operation: they changed 16 times"
-                                    + " meanwhile",
+                            "cannot save the steps of an operation: 16 attempts conflicted with"
+                                    + " concurrent updates",
                             e);
                 }
             }

@@ -77,14 +77,18 @@ public final class StoredPoolMembers {
         var gone = new TreeSet<>(known);
         there.forEach(member -> gone.remove(member.name()));
         if (!gone.isEmpty()) {
-            return Optional.of(String.join(", ", gone) + " left its pool meanwhile");
+            return Optional.of(String.join(", ", gone) + " left the pool after this plan was made");
         }
         for (PoolMember member : there) {
             long count = there.stream().filter(it -> it.pool().equals(member.pool())).count();
             boolean room =
                     planned.pool(member.pool()).filter(pool -> pool.max() >= count).isPresent();
             if (!room) {
-                return Optional.of(member.name() + " joined pool " + member.pool() + " meanwhile");
+                return Optional.of(
+                        member.name()
+                                + " joined pool "
+                                + member.pool()
+                                + " after this plan was made");
             }
         }
         return Optional.empty();
@@ -95,7 +99,11 @@ public final class StoredPoolMembers {
         return PoolMember.of(transaction, cluster).stream()
                 .filter(member -> !known.contains(member.name()))
                 .findFirst()
-                .map(member -> member.name() + " joined pool " + member.pool() + " meanwhile");
+                .map(member ->
+                        member.name()
+                                + " joined pool "
+                                + member.pool()
+                                + " after this plan was made");
     }
 
     /** Ends a member's binding; false where it is none. */

@@ -68,7 +68,7 @@ final class VersionDocuments {
     private record Fixed(Optional<K3sVersion> k3s, Optional<EtcdVersion> etcd)
             implements DefaultVersions {
 
-        private static final String NOTE = "kept since the cluster was accepted";
+        private static final String NOTE = "unchanged from the accepted spec";
         private static final String NONE_STORED = "none is stored";
 
         static Fixed of(Accepted accepted) {

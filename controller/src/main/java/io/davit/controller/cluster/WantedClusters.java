@@ -85,7 +85,7 @@ public final class WantedClusters {
                         read.problems().stream()
                                 .map(it ->
                                         it.saying(
-                                                "on the way there: %s (all hosts get %s first)"
+                                                "at an intermediate version: %s (the upgrade installs %s on all hosts first)"
                                                         .formatted(it.message(), step.k3s())))
                                 .toList());
             }
@@ -124,9 +124,10 @@ public final class WantedClusters {
                     new ClusterLifecycle.Refused(
                             List.of(
                                     Blocker.of(
-                                            "the cluster's file does not say which versions it has",
-                                            "write k3s.version and etcd.version into it, apply, and"
-                                                    + " restore then"))));
+                                            "the accepted spec does not state the K3s and etcd"
+                                                    + " versions",
+                                            "add k3s.version and etcd.version to the spec and"
+                                                    + " apply, then restore"))));
         }
         return next;
     }

@@ -46,7 +46,7 @@ public final class WindowWatch implements AutoCloseable {
         try {
             operations.windowOpens(operation);
         } catch (OperationRefusedException e) {
-            LOG.warn("cannot go on with operation {} yet: {}", operation, e.getMessage());
+            LOG.warn("cannot resume operation {} yet: {}", operation, e.getMessage());
         }
     }
 

@@ -96,7 +96,7 @@ public final class ClusterMaterial implements MaterialSource {
                         Actor.controller(),
                         "cluster.agent-token",
                         "cluster/" + cluster,
-                        "version %d, unknown to %s"
+                        "version %d, withheld from %s"
                                 .formatted(next.version(), next.excludedHosts()));
         changes.make(
                 change,
@@ -105,7 +105,7 @@ public final class ClusterMaterial implements MaterialSource {
                     if (transaction.find(StoredMaterial.MADE, cluster).isEmpty()
                             || next.version() > now + 1) {
                         throw new IllegalStateException(
-                                "cannot make version %d of the agent token of cluster %s: it has %d"
+                                "cannot create version %d of the agent token of cluster %s: the current version is %d"
                                         .formatted(next.version(), cluster, now));
                     }
                     if (next.version() == now + 1) {
@@ -127,7 +127,7 @@ public final class ClusterMaterial implements MaterialSource {
                         Actor.controller(),
                         "cluster.server-credentials",
                         "cluster/" + cluster,
-                        "version %d, given %d, oldest %d, unknown to %s"
+                        "version %d, distributed version %d, oldest accepted version %d, withheld from %s"
                                 .formatted(
                                         next.version(),
                                         next.given(),
@@ -140,7 +140,7 @@ public final class ClusterMaterial implements MaterialSource {
                     int now = stored.map(it -> it.serverCredentials().version()).orElse(0);
                     if (now == 0 || next.version() < now || next.version() > now + 1) {
                         throw new IllegalStateException(
-                                "cannot make version %d of the server credentials of cluster %s: it has %d"
+                                "cannot create version %d of the server credentials of cluster %s: the current version is %d"
                                         .formatted(next.version(), cluster, now));
                     }
                     if (next.version() == now + 1) {

@@ -74,7 +74,7 @@ public final class EscrowImport {
     private Secret file(String path) {
         Secret content = files.get(path);
         if (content == null) {
-            throw new StoreException("there is no escrow/" + path);
+            throw new StoreException("the file escrow/" + path + " is missing");
         }
         return content;
     }

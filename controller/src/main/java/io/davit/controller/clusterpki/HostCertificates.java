@@ -54,7 +54,7 @@ public final class HostCertificates implements CertificateIssuer {
     @Override
     public String issue(String cluster, HostId host, CertificateProfile profile, byte[] csr)
             throws CertificateRefusedException {
-        String what = "cannot sign for host " + host + ": ";
+        String what = "cannot sign a certificate for host " + host + ": ";
         PublicKey key;
         try {
             key = Csr.verifiedKey(csr);
@@ -74,7 +74,7 @@ public final class HostCertificates implements CertificateIssuer {
         if (profile.issuerSha256() instanceof Ref.Known(var id)
                 && !material.issuerSha256(profile.issuer()).equals(Optional.of(id))) {
             throw new CertificateRefusedException(
-                    what + "the step names another CA than cluster " + cluster + " has");
+                    what + "the step refers to a CA that cluster " + cluster + " does not have");
         }
         var chain = new ArrayList<X509Certificate>();
         chain.add(authority.sign(template(profile), key));

@@ -46,7 +46,7 @@ public record KubernetesUser(String name, List<String> groups) {
         }
         if (groups.size() > MOST_GROUPS) {
             throw new IllegalArgumentException(
-                    "cannot make a kubeconfig: more than " + MOST_GROUPS + " groups");
+                    "cannot create a kubeconfig: more than " + MOST_GROUPS + " groups");
         }
         groups.forEach(group -> check("group", group));
         return new KubernetesUser(name.isEmpty() ? DAVIT + operator : name, groups);
@@ -55,7 +55,7 @@ public record KubernetesUser(String name, List<String> groups) {
     private static void check(String what, String name) {
         if (!NAME.matcher(name).matches() || name.startsWith(SYSTEM) || name.startsWith(DAVIT)) {
             throw new IllegalArgumentException(
-                    "cannot make a kubeconfig for %s \"%s\": want A-Z, a-z, 0-9 and . _ @ : + -, at most 64 characters, not beginning with %s or %s"
+                    "cannot create a kubeconfig for %s \"%s\": the name must have at most 64 characters from A-Z, a-z, 0-9 and . _ @ : + -, and must not start with %s or %s"
                             .formatted(what, Names.printable(name), SYSTEM, DAVIT));
         }
     }

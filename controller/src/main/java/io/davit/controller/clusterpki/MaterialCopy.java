@@ -86,7 +86,7 @@ public record MaterialCopy(Open open, SortedMap<String, Secret> secrets) {
     public static MaterialCopy read(Map<String, Secret> files) {
         var text = Optional.ofNullable(files.get(OPEN));
         if (text.isEmpty()) {
-            throw new StoreException("there is no " + OPEN);
+            throw new StoreException("the file " + OPEN + " is missing");
         }
         var secrets = new TreeMap<String, Secret>();
         files.forEach((name, secret) -> {

@@ -38,15 +38,18 @@ public final class MaterialImport {
         if (!stored.open(MaterialNames.K3S_SERVER_CA_HASH).equals(copy.cluster())) {
             return Optional.of(
                     Blocker.of(
-                            "this controller has another cluster of the name " + stored.cluster(),
-                            "if that one is not wanted, take it down first: davit clusters remove "
-                                    + stored.cluster()));
+                            "this controller already has a different cluster named "
+                                    + stored.cluster(),
+                            "if you no longer need that cluster, remove it first with `davit"
+                                    + " clusters remove "
+                                    + stored.cluster()
+                                    + "`"));
         }
         return copy.open().serverCredentials().version() > stored.serverCredentials().version()
                 ? Optional.of(
                         Blocker.of(
-                                "it has newer server credentials than this controller knows",
-                                "restore it by hand: docs/etcd-snapshots.md"))
+                                "the snapshot has newer server credentials than this controller",
+                                "restore it manually; see docs/etcd-snapshots.md"))
                 : Optional.empty();
     }
 
@@ -66,7 +69,7 @@ public final class MaterialImport {
                 transaction -> {
                     if (transaction.find(StoredMaterial.MADE, cluster).isPresent()) {
                         throw new IllegalStateException(
-                                "cluster %s has material of its own".formatted(cluster));
+                                "cluster %s already has its own keys".formatted(cluster));
                     }
                     var open = copy.open();
                     transaction.put(

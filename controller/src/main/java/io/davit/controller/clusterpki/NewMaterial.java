@@ -160,7 +160,7 @@ record NewMaterial(Map<String, String> openValues, Map<String, Secret> secrets) 
                             .getEncoded();
             return Secret.ofText(Pem.encode("RSA PRIVATE KEY", pkcs1));
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("cannot make an RSA key", e);
+            throw new IllegalStateException("cannot generate an RSA key", e);
         }
     }
 

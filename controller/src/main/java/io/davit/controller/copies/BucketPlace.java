@@ -56,7 +56,7 @@ public final class BucketPlace implements Place {
     public void write(String name, long atLeast, NewFile.Writing content) throws IOException {
         if (bucket.has(key(name))) {
             throw new IOException(
-                    "cannot write %s: it exists, and none is ever overwritten"
+                    "cannot write %s: it already exists, and Davit does not overwrite it"
                             .formatted(folder.inside(name)));
         }
         forgetAbandoned();
@@ -77,7 +77,7 @@ public final class BucketPlace implements Place {
             }
         } catch (IOException e) {
             // some stores do not tell of them, or not everybody
-            LOG.debug("cannot look for unfinished copies in {}", folder, e);
+            LOG.debug("cannot list unfinished uploads in {}", folder, e);
         }
     }
 

@@ -50,12 +50,12 @@ public final class DirectoryPlace implements Place {
     public Set<String> names() throws IOException {
         if (!Files.isDirectory(folder)) {
             throw new IOException(
-                    "there is no folder %s; is it mounted? It is never made by itself"
+                    "directory %s does not exist; mount or create it, because Davit does not create it"
                             .formatted(folder));
         }
         if (device(folder).equals(device(state))) {
             throw new IOException(
-                    "%s is on the same disk as %s: nothing is mounted there"
+                    "%s is on the same disk as %s; mount another disk or a network share there"
                             .formatted(folder, state));
         }
         try (Stream<Path> found = Files.list(folder)) {
@@ -91,14 +91,15 @@ public final class DirectoryPlace implements Place {
     private IOException explained(String what, IOException e) {
         String why =
                 e instanceof AccessDeniedException
-                        ? "the user %s may not".formatted(System.getProperty("user.name"))
+                        ? "permission denied for user %s".formatted(System.getProperty("user.name"))
                         : e instanceof FileSystemException file && file.getReason() != null
                                 ? file.getReason()
                                 : String.valueOf(e.getMessage());
         String remedy =
                 why.contains("Read-only")
-                        ? "; davit.service writes below /mnt, /media and /srv: for another place,"
-                                + " ReadWritePaths in systemctl edit davit"
+                        ? "; davit.service can write only below /mnt, /media and /srv; to allow"
+                                + " another path, add it to ReadWritePaths with `systemctl edit"
+                                + " davit`"
                         : "";
         return new IOException("cannot %s %s: %s%s".formatted(what, folder, why, remedy), e);
     }

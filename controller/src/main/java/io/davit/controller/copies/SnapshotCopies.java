@@ -106,7 +106,7 @@ public final class SnapshotCopies implements AutoCloseable {
             bringUpToDate(cluster);
             return Optional.empty();
         } catch (NoSuchFileException e) {
-            return Optional.of("there is no " + e.getFile());
+            return Optional.of("the file " + e.getFile() + " does not exist");
         } catch (IOException | StoreException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
@@ -161,7 +161,7 @@ public final class SnapshotCopies implements AutoCloseable {
                             snapshot.content().sizeBytes(),
                             export.content(snapshot, passphrase));
             known.put(name, true);
-            LOG.info("{} is in {}, too", name.file(), settings.place());
+            LOG.info("copied {} to {}", name.file(), settings.place());
         } catch (IOException | StoreException e) {
             if (snapshots.find(snapshot.name()).isPresent()) {
                 throw e;
@@ -184,7 +184,10 @@ public final class SnapshotCopies implements AutoCloseable {
                     && wanted.stream().noneMatch(it -> it.name().equals(snapshot))) {
                 settings.place().remove(name.file());
                 known.remove(name);
-                LOG.info("removed {} from {}: newer ones are there", name.file(), settings.place());
+                LOG.info(
+                        "removed {} from {} to keep only the newest copies",
+                        name.file(),
+                        settings.place());
             }
         }
     }

@@ -59,7 +59,7 @@ public final class NewFile {
 
     private static IOException there(Path target) {
         return new FileAlreadyExistsException(
-                "cannot write " + target + ": it exists, and none is ever overwritten");
+                "cannot write " + target + ": it already exists, and Davit does not overwrite it");
     }
 
     /** By a link, which never replaces anything; a file system without links gets a rename. */

@@ -56,7 +56,7 @@ public final class OpenFolder implements AutoCloseable {
         private static final long serialVersionUID = 1L;
 
         LinkRefusedException(Path path, String wanted) {
-            super(path + " is a link, or no " + wanted);
+            super(path + " is a symbolic link or is not a " + wanted);
         }
     }
 
@@ -97,7 +97,8 @@ public final class OpenFolder implements AutoCloseable {
             return secure;
         }
         stream.close();
-        throw new IOException(path + " is on a file system where links cannot be ruled out");
+        throw new IOException(
+                path + " is on a file system where Davit cannot guard against symbolic links");
     }
 
     private static SecureDirectoryStream<Path> enter(

@@ -37,19 +37,20 @@ public final class OwnFolder {
                 Files.readAttributes(folder, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
         String user = System.getProperty("user.name");
         if (there.isSymbolicLink()) {
-            return Optional.of("it is a link");
+            return Optional.of("it is a symbolic link");
         }
         if (!there.isDirectory()) {
-            return Optional.of("it is not a folder");
+            return Optional.of("it is not a directory");
         }
         if (!there.owner().getName().equals(user)) {
-            return Optional.of("it is %s's, not %s's".formatted(there.owner().getName(), user));
+            return Optional.of(
+                    "it is owned by %s, not by %s".formatted(there.owner().getName(), user));
         }
         var permissions = there.permissions();
         if (permissions.contains(PosixFilePermission.GROUP_WRITE)
                 || permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
             return Optional.of(
-                    "others may write there (%s)"
+                    "other users can write to it (%s)"
                             .formatted(PosixFilePermissions.toString(permissions)));
         }
         return Optional.empty();

@@ -23,7 +23,7 @@ public final class PrivateFile {
         open.retainAll(Files.getPosixFilePermissions(file));
         if (!open.isEmpty()) {
             throw new IOException(
-                    "cannot use %s %s: others have %s on it; chmod 0600 it"
+                    "cannot use %s %s: other users have access to it (%s); restrict it with chmod 0600"
                             .formatted(what, file, words(open)));
         }
     }

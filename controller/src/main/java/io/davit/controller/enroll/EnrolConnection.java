@@ -49,7 +49,7 @@ final class EnrolConnection {
     static EnrolConnection current() {
         EnrolConnection connection = CURRENT.get();
         if (connection == null) {
-            throw new IllegalStateException("no enrolment connection is being served here");
+            throw new IllegalStateException("no enrollment connection is in progress");
         }
         return connection;
     }
@@ -104,12 +104,12 @@ final class EnrolConnection {
     private static byte[] ownCertificate(SSLSession session) {
         Certificate[] chain = session.getLocalCertificates();
         if (chain == null || chain.length == 0) {
-            throw new IllegalStateException("a TLS server without a certificate");
+            throw new IllegalStateException("the TLS server has no certificate");
         }
         try {
             return chain[0].getEncoded();
         } catch (CertificateEncodingException e) {
-            throw new IllegalStateException("cannot encode our own certificate", e);
+            throw new IllegalStateException("cannot encode the controller's certificate", e);
         }
     }
 
@@ -121,7 +121,7 @@ final class EnrolConnection {
                     ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> handler) {
                 EnrolConnection connection = call.getAttributes().get(ATTRIBUTE);
                 if (connection == null) {
-                    throw new IllegalStateException("a connection without its attributes");
+                    throw new IllegalStateException("the connection has no attributes");
                 }
                 return Contexts.interceptCall(
                         Context.current().withValue(CURRENT, connection), call, headers, handler);

@@ -102,12 +102,13 @@ public final class EnrollmentService extends EnrollmentGrpc.EnrollmentImplBase {
         if (!rate.admit(connection.peer())) {
             throw Answers.refusal(
                     Status.RESOURCE_EXHAUSTED,
-                    "cannot begin enrolment: too many attempts from this address; wait a moment");
+                    "cannot start enrollment: too many attempts from this address; try again"
+                            + " shortly");
         }
         if (request.getProtocolVersion() != Protocol.PROTOCOL_CURRENT_VALUE) {
             throw Answers.refusal(
                     Status.FAILED_PRECONDITION,
-                    "cannot begin enrolment: the agent speaks protocol %d, this controller %d; install the agent of this version"
+                    "cannot start enrollment: the agent uses protocol version %d, but this controller uses %d; install the agent that matches the controller's version"
                             .formatted(
                                     request.getProtocolVersion(), Protocol.PROTOCOL_CURRENT_VALUE));
         }
@@ -164,7 +165,7 @@ public final class EnrollmentService extends EnrollmentGrpc.EnrollmentImplBase {
                                     provenCertificate(host, request, connection),
                                     verifiedKey(request.getCsr()),
                                     Peer.current().actor());
-                    LOG.info("host {} is back from {}", host, connection.peer().getHostAddress());
+                    LOG.info("host {} rejoined from {}", host, connection.peer().getHostAddress());
                     return enrolled(host, chain);
                 });
     }
@@ -185,8 +186,8 @@ public final class EnrollmentService extends EnrollmentGrpc.EnrollmentImplBase {
                 .orElseThrow(() ->
                         Answers.refusal(
                                 Status.PERMISSION_DENIED,
-                                "cannot rejoin: that is no certificate of this host and its key;"
-                                        + " enrol the machine anew with a token"));
+                                "cannot rejoin: the certificate does not belong to this host and"
+                                        + " its key; enroll the machine again with a join token"));
     }
 
     private static Optional<X509Certificate> certificate(RejoinRequest request) {
@@ -249,8 +250,8 @@ public final class EnrollmentService extends EnrollmentGrpc.EnrollmentImplBase {
         if (!connection.spend(nonce.toByteArray(), clock)) {
             throw Answers.refusal(
                     Status.UNAUTHENTICATED,
-                    "cannot enrol: the nonce is not the one of this connection, or older than 60 s;"
-                            + " begin again");
+                    "cannot enroll: the nonce belongs to another connection or is older than 60 s;"
+                            + " start the enrollment again");
         }
     }
 
@@ -262,8 +263,8 @@ public final class EnrollmentService extends EnrollmentGrpc.EnrollmentImplBase {
         if (!Keys.verify(key, message, request.getNonceSignature().toByteArray())) {
             throw Answers.refusal(
                     Status.UNAUTHENTICATED,
-                    "cannot enrol: the signature is not by this key over this nonce and the"
-                            + " certificate of this connection");
+                    "cannot enroll: the request's signature does not match the agent's key, the"
+                            + " nonce and this connection's TLS certificate");
         }
         return key;
     }
@@ -276,7 +277,7 @@ public final class EnrollmentService extends EnrollmentGrpc.EnrollmentImplBase {
         if (!request.getTokenId().matches("[a-z2-7]{10}")) {
             throw Answers.refusal(
                     Status.INVALID_ARGUMENT,
-                    "cannot enrol: the token's id is not 10 characters of a-z and 2-7");
+                    "cannot enroll: invalid token ID; expected 10 characters from a-z and 2-7");
         }
         return request.getTokenId();
     }

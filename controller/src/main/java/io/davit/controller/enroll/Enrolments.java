@@ -135,7 +135,8 @@ final class Enrolments {
             throw refused(
                     Status.UNAUTHENTICATED,
                     attempt.tokenId(),
-                    "it is not known here, or its secret is wrong; check the token's text");
+                    "the token is unknown or its secret is wrong; check that you copied the whole"
+                            + " token");
         }
         return token.get();
     }
@@ -144,7 +145,8 @@ final class Enrolments {
         HostRecord host =
                 transaction
                         .find(HostRecord.TABLE, owner.hostId())
-                        .orElseThrow(() -> new IllegalStateException("host-key without its host"));
+                        .orElseThrow(() ->
+                                new IllegalStateException("a stored host key has no host record"));
         boolean bringsIt =
                 transaction
                         .find(TokenHost.TABLE, token.id())
@@ -154,7 +156,7 @@ final class Enrolments {
             throw refused(
                     Status.ALREADY_EXISTS,
                     token.id(),
-                    "the key is already host %s by another token; remove the agent's identity to enrol anew"
+                    "the agent's key is already enrolled as host %s with another token; to enroll again, remove the agent's identity first"
                             .formatted(host.id()));
         }
         return switch (host.state()) {
@@ -162,7 +164,9 @@ final class Enrolments {
                     throw refused(
                             Status.PERMISSION_DENIED,
                             token.id(),
-                            "host " + host.id() + " was removed; it needs a new key and token");
+                            "host "
+                                    + host.id()
+                                    + " was removed; the machine needs a new key and a new token");
             case PENDING -> new Waiting(host.fingerprintWords());
             case ACTIVE -> {
                 if (!approvedLately(host)) {
@@ -187,7 +191,7 @@ final class Enrolments {
             throw refused(
                     Status.PERMISSION_DENIED,
                     token.id(),
-                    "all of its %d uses are spent; make a new one: davit token create"
+                    "the token has reached its limit of %d uses; create a new one with `davit token create`"
                             .formatted(token.maxUses()));
         }
         if (!token.cidr().isEmpty()
@@ -195,7 +199,7 @@ final class Enrolments {
             throw refused(
                     Status.PERMISSION_DENIED,
                     token.id(),
-                    "it works from %s only, this is %s"
+                    "the token is valid only from %s, but the request came from %s"
                             .formatted(token.cidr(), attempt.from().getHostAddress()));
         }
         transaction.put(TokenRecord.TABLE, token.id(), token.used());
@@ -222,7 +226,9 @@ final class Enrolments {
             throw refused(
                     Status.RESOURCE_EXHAUSTED,
                     token.id(),
-                    MOST_PENDING + " hosts wait for approval already; approve or remove some");
+                    MOST_PENDING
+                            + " hosts are already waiting for approval; approve or remove some of"
+                            + " them");
         }
         transaction.add(HostRecord.TABLE, waiting.id(), waiting);
         transaction.add(PENDING, waiting.id(), new PendingMark(clock.instant().plus(PENDING_LIFE)));
@@ -271,13 +277,13 @@ final class Enrolments {
             throw refused(
                     Status.PERMISSION_DENIED,
                     token.id(),
-                    "it was revoked at " + token.revokedAt().get());
+                    "the token was revoked at " + token.revokedAt().get());
         }
         if (!clock.instant().isBefore(token.expiresAt())) {
             throw refused(
                     Status.PERMISSION_DENIED,
                     token.id(),
-                    "it expired at %s; make a new one: davit token create"
+                    "the token expired at %s; create a new one with `davit token create`"
                             .formatted(token.expiresAt()));
         }
     }
@@ -301,6 +307,6 @@ final class Enrolments {
     }
 
     static RuntimeException refused(Status status, String token, String why) {
-        return Answers.refusal(status, "cannot enrol with token " + token + ": " + why);
+        return Answers.refusal(status, "cannot enroll with token " + token + ": " + why);
     }
 }

@@ -110,7 +110,7 @@ public final class Hosts {
         if (named.size() > 1) {
             throw Answers.refusal(
                     Status.INVALID_ARGUMENT,
-                    "cannot find host %s: %d clusters have one; give CLUSTER/%s"
+                    "host name %s is ambiguous: %d clusters have a host with this name; specify CLUSTER/%s"
                             .formatted(prefix, named.size(), prefix));
         }
         return named.isEmpty() ? byDigits(prefix) : named.getFirst();
@@ -124,10 +124,10 @@ public final class Hosts {
         if (prefix.length() < SHORTEST_PREFIX || !prefix.matches("[0-9a-f]{6,32}")) {
             throw Answers.refusal(
                     Status.INVALID_ARGUMENT,
-                    "cannot find host \"%s\": want its name in a cluster, or at least %d digits of its id%s"
+                    "cannot find host \"%s\": expected its name in a cluster, or at least %d digits of its ID%s"
                             .formatted(
                                     Names.printable(prefix), SHORTEST_PREFIX, byHostname(prefix)),
-                    "davit hosts lists them");
+                    "run `davit hosts` to list the hosts");
         }
         List<HostRecord> found =
                 all().stream().filter(host -> host.id().startsWith(prefix)).toList();
@@ -136,12 +136,12 @@ public final class Hosts {
                     Status.NOT_FOUND,
                     "cannot find host %s%s"
                             .formatted(prefix, Nearest.hint(prefix, beginnings(prefix.length()))),
-                    "davit hosts lists those that are known");
+                    "run `davit hosts` to list the hosts");
         }
         if (found.size() > 1) {
             throw Answers.refusal(
                     Status.INVALID_ARGUMENT,
-                    "cannot find host %s: %d hosts begin so; give more digits"
+                    "host ID %s is ambiguous: %d hosts have this prefix; specify more digits"
                             .formatted(prefix, found.size()));
         }
         return new HostId(found.getFirst().id());
@@ -153,7 +153,8 @@ public final class Hosts {
         all().forEach(host -> known.put(host.description().hostname(), host.id()));
         return Nearest.of(name, known.keySet())
                 .map(near ->
-                        "; %s is %s".formatted(near, known.getOrDefault(near, "").substring(0, 12)))
+                        "; the machine %s has the ID %s"
+                                .formatted(near, known.getOrDefault(near, "").substring(0, 12)))
                 .orElse("");
     }
 
@@ -175,12 +176,12 @@ public final class Hosts {
                         case RETIRED ->
                                 throw Answers.refusal(
                                         Status.FAILED_PRECONDITION,
-                                        "cannot approve host %s: it was given up unreached; remove it (davit hosts remove), and enrol the machine anew with a new token"
+                                        "cannot approve host %s: it was force-removed from its cluster; remove it with `davit hosts remove`, then enroll the machine again with a new token"
                                                 .formatted(id));
                         case BANNED ->
                                 throw Answers.refusal(
                                         Status.FAILED_PRECONDITION,
-                                        "cannot approve host %s: it was removed; enrol it anew with a new token"
+                                        "cannot approve host %s: it was removed; enroll it again with a new token"
                                                 .formatted(id));
                     };
                 });
@@ -203,15 +204,16 @@ public final class Hosts {
                                                 .isPresent();
                                 throw Answers.refusal(
                                         Status.FAILED_PRECONDITION,
-                                        "cannot remove host %s: it is %s of cluster %s; %s first"
+                                        "cannot remove host %s: it is in use as %s in cluster %s; %s first"
                                                 .formatted(
                                                         id,
                                                         place.name(),
                                                         place.cluster(),
                                                         ofPool
-                                                                ? "davit hosts remove "
+                                                                ? "run `davit hosts remove "
                                                                         + place.name()
-                                                                : "take it out of the spec and"
+                                                                        + "`"
+                                                                : "remove it from the spec and"
                                                                         + " apply"));
                             });
                     return ban(transaction, host);
@@ -310,7 +312,7 @@ public final class Hosts {
                 .orElseThrow(() ->
                         Answers.refusal(
                                 Status.NOT_FOUND,
-                                "cannot find host %s: it is not known".formatted(id),
-                                "davit hosts lists those that are"));
+                                "cannot find host %s: it is not enrolled".formatted(id),
+                                "run `davit hosts` to list the hosts"));
     }
 }

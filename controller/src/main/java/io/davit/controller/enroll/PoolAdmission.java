@@ -56,7 +56,7 @@ final class PoolAdmission {
             throw Enrolments.refused(
                     Status.FAILED_PRECONDITION,
                     token.id(),
-                    "this version of Davit does not build hosts with IPv6 addresses, and this is "
+                    "Davit does not support hosts with IPv6 addresses, and this host connects from "
                             + from.getHostAddress());
         }
         var owner = owner(transaction, from.getHostAddress());
@@ -71,11 +71,11 @@ final class PoolAdmission {
             throw Enrolments.refused(
                     Status.RESOURCE_EXHAUSTED,
                     token.id(),
-                    "host %s is at %s already, and another waits for approval there"
+                    "host %s already uses the address %s, and another host with that address is waiting for approval"
                             .formatted(owner.get(), from.getHostAddress()));
         }
         return Optional.of(
-                "POSSIBLE_CLONE: it enrolled with pool token %s from %s, which is host %s; a pod there may have read the token"
+                "POSSIBLE_CLONE: this host enrolled with pool token %s from %s, the address of host %s; a Pod on that host may have read the token"
                         .formatted(token.id(), from.getHostAddress(), owner.get()));
     }
 
@@ -96,7 +96,7 @@ final class PoolAdmission {
                 .ifPresent(owner -> {
                     throw Answers.refusal(
                             Status.FAILED_PRECONDITION,
-                            "cannot approve host %s: its address %s is still that of host %s; remove the one that is wrong (davit hosts remove)"
+                            "cannot approve host %s: its address %s still belongs to host %s; remove the wrong host with `davit hosts remove`"
                                     .formatted(host.id(), host.enrolledFrom(), owner));
                 });
         bind(transaction, host.tokenId(), terms.get(), host);
@@ -110,7 +110,7 @@ final class PoolAdmission {
             throw Enrolments.refused(
                     Status.RESOURCE_EXHAUSTED,
                     tokenId,
-                    "pool %s is full: it has %d of %d hosts; raise max in the spec, or remove one: davit hosts remove NAME"
+                    "pool %s is full: it has %d of %d hosts; raise max in the spec, or remove a host with `davit hosts remove NAME`"
                             .formatted(terms.target(), inPool, pool.max()));
         }
         long byToken = members.stream().filter(m -> m.tokenId().equals(tokenId)).count();
@@ -118,13 +118,15 @@ final class PoolAdmission {
             throw Enrolments.refused(
                     Status.RESOURCE_EXHAUSTED,
                     tokenId,
-                    "pool %s has all %d hosts that this token may bring; make another token, or remove a host: davit hosts remove NAME"
+                    "pool %s already has the %d hosts that this token allows; create another token, or remove a host with `davit hosts remove NAME`"
                             .formatted(terms.target(), byToken));
         }
         String name = terms.pool() + "-" + host.id().substring(0, 8);
         if (members.stream().anyMatch(member -> member.name().equals(name))) {
             throw Enrolments.refused(
-                    Status.UNAVAILABLE, tokenId, "the name " + name + " is taken; ask again");
+                    Status.UNAVAILABLE,
+                    tokenId,
+                    "the generated name " + name + " is already in use; try again");
         }
         var member =
                 new PoolMember(
@@ -151,7 +153,7 @@ final class PoolAdmission {
             throw Enrolments.refused(
                     Status.RESOURCE_EXHAUSTED,
                     token.id(),
-                    "%d hosts have joined by it within a minute, which is its rate; the agent asks again by itself"
+                    "the token has reached its rate limit of %d hosts per minute; the agent retries automatically"
                             .formatted(terms.joinsPerMinute()));
         }
         transaction.put(RATES, token.id(), new Allowance(left - 1, now));
@@ -188,7 +190,7 @@ final class PoolAdmission {
                         Enrolments.refused(
                                 Status.FAILED_PRECONDITION,
                                 tokenId,
-                                "there is no pool %s; put it into the cluster's spec and apply"
+                                "there is no pool %s; add it to the cluster's spec and apply"
                                         .formatted(terms.target())));
     }
 }

@@ -121,7 +121,8 @@ public final class Renewals {
                     throw refused(
                             Status.RESOURCE_EXHAUSTED,
                             id,
-                            "the one that it has is of today; if its clock is wrong, set it");
+                            "its current certificate was issued less than a day ago; check the"
+                                    + " host's clock");
                 });
     }
 
@@ -142,7 +143,7 @@ public final class Renewals {
             throw refused(
                     Status.PERMISSION_DENIED,
                     id,
-                    "that one ended at %s, more than %d days ago; it comes back after davit hosts readmit"
+                    "its certificate expired at %s, more than %d days ago; run `davit hosts readmit` to let the host reconnect"
                             .formatted(end, LATEST.toDays()));
         }
         HostRecord host = allowed(records, id);
@@ -156,7 +157,9 @@ public final class Renewals {
                         .anyMatch(IssuedCertificate.serialOf(shown)::equals);
         if (clock.instant().isBefore(end) && isKnown && isGivenOut) {
             throw refused(
-                    Status.FAILED_PRECONDITION, id, "the one that it has is good: connect with it");
+                    Status.FAILED_PRECONDITION,
+                    id,
+                    "its current certificate is still valid; connect with that certificate");
         }
         if (!isGivenOut) {
             refuseReplaced(id, shown);
@@ -176,9 +179,10 @@ public final class Renewals {
             throw refused(
                     Status.PERMISSION_DENIED,
                     id,
-                    "the one that it shows is not known, and of authorities that are being"
-                            + " replaced; it comes back by davit token create --for "
-                            + id);
+                    "its certificate is unknown and was issued by a CA that is being rotated;"
+                            + " enroll the host again with a token from `davit token create --for "
+                            + id
+                            + "`");
         }
     }
 
@@ -186,17 +190,21 @@ public final class Renewals {
     private void requireQuiet(HostId id) {
         var seen = live.seen(id);
         if (live.isHere(id)) {
-            LOG.warn("host {} asks for a certificate although it is here: a copy of it?", id);
+            LOG.warn(
+                    "host {} requested a certificate while it is already connected; the machine may"
+                            + " have been cloned",
+                    id);
             throw refused(
                     Status.ALREADY_EXISTS,
                     id,
-                    "a machine with its identity is connected now; a copy has to enrol anew");
+                    "a machine with this identity is already connected; a cloned machine must"
+                            + " enroll as a new host");
         }
         if (isWithin(QUIET, seen.map(LiveHosts.Seen::lastSeen).orElse(began))) {
             throw refused(
                     Status.UNAVAILABLE,
                     id,
-                    "a machine with its identity may still be there; it gets one %d minutes after that was seen last, or the controller was started"
+                    "another machine with this identity may still be running; retry %d minutes after that machine was last seen or the controller started"
                             .formatted(QUIET.toMinutes()));
         }
     }
@@ -212,11 +220,15 @@ public final class Renewals {
                     }
                     if (pending.filter(it -> isWithin(PAUSE, it.madeAt())).isPresent()) {
                         throw refused(
-                                Status.RESOURCE_EXHAUSTED, id, "it got one less than a minute ago");
+                                Status.RESOURCE_EXHAUSTED,
+                                id,
+                                "it received a certificate less than a minute ago");
                     }
                     if (transaction.find(Enrolments.KEYS, Keys.spkiSha256(key)).isPresent()) {
                         throw refused(
-                                Status.ALREADY_EXISTS, id, "its key is in use; make a new one");
+                                Status.ALREADY_EXISTS,
+                                id,
+                                "the key is already in use; generate a new key");
                     }
                     pending.ifPresent(
                             it -> transaction.remove(CertificateRecord.TABLE, it.serial()));
@@ -281,7 +293,7 @@ public final class Renewals {
                         refused(
                                 Status.PERMISSION_DENIED,
                                 id,
-                                "it is not known here, or was removed; enrol the machine anew"));
+                                "the host is unknown or was removed; enroll the machine again"));
     }
 
     private static String encoded(PublicKey key) {
@@ -290,6 +302,6 @@ public final class Renewals {
 
     private static RuntimeException refused(Status status, HostId id, String why) {
         return Answers.refusal(
-                status, "cannot give host %s another certificate: %s".formatted(id, why));
+                status, "cannot issue a new certificate to host %s: %s".formatted(id, why));
     }
 }

@@ -45,14 +45,14 @@ final class Returning {
                                 Enrolments.refused(
                                         Status.PERMISSION_DENIED,
                                         token.id(),
-                                        "host %s, for which it was made, was removed meanwhile; make a token for a new host"
+                                        "the token is for host %s, which has been removed; create a token for a new host"
                                                 .formatted(terms.hostId())));
         HostId id = new HostId(host.id());
         if (isHere.test(id)) {
             throw Enrolments.refused(
                     Status.ALREADY_EXISTS,
                     token.id(),
-                    "a machine with the identity of host %s is connected now".formatted(id));
+                    "a machine with the identity of host %s is already connected".formatted(id));
         }
         requireSame(host.description(), attempt.description(), token);
         IssuedCertificate issued = pki.issueAgent(id, attempt.key());
@@ -73,7 +73,7 @@ final class Returning {
             throw Enrolments.refused(
                     Status.FAILED_PRECONDITION,
                     token.id(),
-                    "this is another machine than %s was, or was installed anew: its machine-id is %s, not %s; enrol it as a new host, which takes the place by davit apply --replace"
+                    "this machine is not the original host %s, or it was reinstalled: its machine-id is %s, expected %s; enroll it as a new host, then run `davit apply --replace`"
                             .formatted(was.hostname(), is.machineId(), was.machineId()));
         }
     }

@@ -14,7 +14,8 @@ public interface BlobStore {
                 public BlobUploads.Incoming open(String cluster, HostId from, BlobUploads.Head head)
                         throws BlobRefusedException {
                     throw new BlobRefusedException(
-                            BlobRefusedException.Cause.NO_ROOM, "nothing is kept here");
+                            BlobRefusedException.Cause.NO_ROOM,
+                            "this controller has no storage for uploaded files");
                 }
 
                 @Override

@@ -15,7 +15,10 @@ import java.util.Optional;
  */
 final class ClosedWindow {
 
-    private static final String CAUSE = "paused by the file (upgrade.window)";
+    private static final String CAUSE = "paused by upgrade.window in the spec";
+
+    /** The cause that earlier releases stored for the same pause. */
+    private static final String LEGACY_CAUSE = "paused by the file (upgrade.window)";
 
     private ClosedWindow() {}
 
@@ -29,7 +32,8 @@ final class ClosedWindow {
                 .<StepOutcome>map(window ->
                         new StepOutcome.Retry(
                                 Duration.ZERO,
-                                "it goes on by itself on " + window.nextOpening(now)))
+                                "the operation resumes automatically on "
+                                        + window.nextOpening(now)))
                 .orElseGet(StepOutcome.Unchanged::new);
     }
 
@@ -50,13 +54,15 @@ final class ClosedWindow {
         return Optional.of(
                 Blocker.of(
                         CAUSE,
-                        "%s; or now, to its end: davit operations resume %s"
+                        "%s; to finish it now, run `davit operations resume %s`"
                                 .formatted(open.getFirst().detail(), operation.id())));
     }
 
     /** It is paused for the window, and for nobody else. */
     static boolean holds(OperationRecord operation) {
         return operation.state() == OperationState.PAUSED
-                && operation.causes().stream().anyMatch(it -> it.cause().equals(CAUSE));
+                && operation.causes().stream()
+                        .map(Blocker::cause)
+                        .anyMatch(it -> it.equals(CAUSE) || it.equals(LEGACY_CAUSE));
     }
 }

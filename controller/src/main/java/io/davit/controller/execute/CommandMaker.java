@@ -57,7 +57,7 @@ final class CommandMaker {
                                 .issuerSha256(profile.issuer())
                                 .orElseThrow(() ->
                                         new IllegalStateException(
-                                                "CA %s is not there after %s"
+                                                "CA %s is missing after step %s"
                                                         .formatted(
                                                                 profile.issuer(),
                                                                 output.stepId())));

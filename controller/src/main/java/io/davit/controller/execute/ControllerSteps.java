@@ -74,7 +74,7 @@ final class ControllerSteps {
             return switch (work) {
                 case ControllerWork.MakeMaterial _ -> {
                     material.make(cluster);
-                    yield new StepOutcome.Changed("made " + work.what());
+                    yield new StepOutcome.Changed("created " + work.what());
                 }
                 case ControllerWork.RotateAgentToken rotate -> rotate(cluster, rotate);
                 case ControllerWork.RotateServerCredentials rotate ->
@@ -157,7 +157,7 @@ final class ControllerSteps {
                 }
                 case ControllerWork.EndCluster end -> {
                     clusters.end(end.name(), end.secrets());
-                    yield new StepOutcome.Changed("ended " + end.what());
+                    yield new StepOutcome.Changed("removed " + end.what());
                 }
                 case AwaitTurn turn -> {
                     ends.await(turn.after());
@@ -165,18 +165,18 @@ final class ControllerSteps {
                 }
             };
         } catch (StaleException e) {
-            return new StepOutcome.Stale("stale, plan again: " + e.getMessage());
+            return new StepOutcome.Stale("the plan is out of date: " + e.getMessage());
         }
     }
 
     private StepOutcome rotate(String cluster, ControllerWork.RotateAgentToken rotate) {
         var now = material.material(cluster).agentToken();
         if (now.version() != rotate.version() - 1) {
-            throw new StaleException("the agent token is of version " + now.version());
+            throw new StaleException("the agent token is now at version " + now.version());
         }
         material.rotateAgentToken(
                 cluster, new AgentToken(rotate.version(), rotate.excludedHosts()));
-        return new StepOutcome.Changed("made " + rotate.what());
+        return new StepOutcome.Changed("created " + rotate.what());
     }
 
     private StepOutcome credentials(
@@ -187,7 +187,7 @@ final class ControllerSteps {
         var now = material.material(cluster).serverCredentials();
         if (!follows.test(now)) {
             throw new StaleException(
-                    "the server credentials are of version %d, and hosts get %d"
+                    "the server credentials are now at version %d, and hosts receive version %d"
                             .formatted(now.version(), now.given()));
         }
         material.serverCredentials(cluster, change.apply(now));
@@ -206,9 +206,13 @@ final class ControllerSteps {
             case EtcdState.None _ -> record.withEtcd(begun);
             case EtcdState.Bootstrapping there when there.equals(begun) -> record;
             case EtcdState.Bootstrapping there ->
-                    throw new StaleException("etcd has begun as " + there.incarnation());
+                    throw new StaleException(
+                            "the bootstrap of etcd cluster "
+                                    + there.incarnation()
+                                    + " has already started");
             case EtcdState.Bootstrapped there ->
-                    throw new StaleException("etcd was bootstrapped as " + there.incarnation());
+                    throw new StaleException(
+                            "etcd is already bootstrapped as cluster " + there.incarnation());
         };
     }
 
@@ -221,7 +225,8 @@ final class ControllerSteps {
             case EtcdState.Bootstrapped there when there.incarnation().equals(mark.incarnation()) ->
                     record;
             case EtcdState.None _, EtcdState.Bootstrapping _, EtcdState.Bootstrapped _ ->
-                    throw new StaleException("etcd is not " + mark.incarnation());
+                    throw new StaleException(
+                            "the current etcd cluster is not " + mark.incarnation());
         };
     }
 
@@ -232,7 +237,7 @@ final class ControllerSteps {
             return record;
         }
         if (times != mark.snapshot().after().times() - 1) {
-            throw new StaleException("the cluster was restored %d times by now".formatted(times));
+            throw new StaleException("the cluster's restore count is now %d".formatted(times));
         }
         return record.restored(mark.etcd(), mark.snapshot());
     }
@@ -278,7 +283,8 @@ final class ControllerSteps {
             throws InterruptedException {
         if (await.via().isEmpty()) {
             return new StepOutcome.Blocked(
-                    "no host is there that can tell " + await.probe(), "bring one back");
+                    "no host is online to run the check " + await.probe(),
+                    "bring at least one host with this role back online");
         }
         String name = "probe " + await.role() + "." + await.probe();
         var begun = timer.moment();
@@ -286,7 +292,7 @@ final class ControllerSteps {
         while (true) {
             var told = ask(await);
             if (told.answered() && told.error().isEmpty()) {
-                return new StepOutcome.Changed(await.probe() + " succeeds");
+                return new StepOutcome.Changed(await.probe() + " passed");
             }
             if (!told.equals(last)) {
                 saying.accept(name + ": " + told.error());
@@ -297,7 +303,7 @@ final class ControllerSteps {
             }
             if (timer.isOver(begun, await.deadline())) {
                 String why =
-                        "%s did not succeed within %d s: %s"
+                        "%s did not pass within %d s: %s"
                                 .formatted(name, await.deadline().toSeconds(), told.error());
                 return told.answered()
                         ? new StepOutcome.Failed(why, List.of())
@@ -322,7 +328,10 @@ final class ControllerSteps {
                 if (reading.ok()) {
                     return new Told(true, "");
                 }
-                told = new Told(true, reading.error().isEmpty() ? "not yet" : reading.error());
+                told =
+                        new Told(
+                                true,
+                                reading.error().isEmpty() ? "not passing yet" : reading.error());
             } catch (HostAwayException e) {
                 told = told.answered() ? told : new Told(false, String.valueOf(e.getMessage()));
             }

@@ -26,7 +26,7 @@ public final class EndRecorder {
                 storing.run();
                 return;
             } catch (RuntimeException e) {
-                LOG.error("cannot store the end of {}; tried again", what, e);
+                LOG.error("cannot store the result of {}; retrying", what, e);
             }
             try {
                 timer.sleep(PAUSE);

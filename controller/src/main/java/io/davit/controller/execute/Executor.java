@@ -196,9 +196,9 @@ public final class Executor {
                 .forEach(it ->
                         causes.add(
                                 Blocker.of(
-                                        "it has not given back what it took out: %s: %s"
+                                        "a step that returns a host to service did not finish: %s: %s"
                                                 .formatted(it.step().id(), it.detail()),
-                                        "once the host is back: davit operations resume %s, or davit apply"
+                                        "when the host is back online, run `davit operations resume %s` or `davit apply`"
                                                 .formatted(operation.id()))));
         return end(feed, by.isPresent() ? OperationState.PAUSED : OperationState.CANCELLED, causes);
     }
@@ -226,8 +226,9 @@ public final class Executor {
 
     private static Blocker forNothing(StepRecord step) {
         return Blocker.of(
-                        "it ended well each time, and is still needed: " + step.step().reason(),
-                        "see davit status, and the host's log; then apply again")
+                        "the step succeeded each time, but the next plan still needs it: "
+                                + step.step().reason(),
+                        "check `davit status` and the agent's log on the host, then apply again")
                 .at(step.step().host(), step.step().role(), step.step().id());
     }
 
@@ -285,9 +286,9 @@ public final class Executor {
         return plan.away().stream()
                 .map(host ->
                         Blocker.of(
-                                        "it is away",
-                                        "bring it back, then apply again; one that was evicted or"
-                                                + " never comes back leaves "
+                                        "the host is offline",
+                                        "bring the host back online, then apply again; if it was"
+                                                + " evicted or is permanently lost, "
                                                 + wayOut(cluster, host))
                                 .at(host))
                 .toList();
@@ -295,8 +296,9 @@ public final class Executor {
 
     private static String wayOut(AcceptedCluster cluster, String host) {
         return cluster.spec().cluster().host(host).flatMap(HostSpec::pool).isPresent()
-                ? "its pool: davit hosts remove %1$s --unreachable %1$s".formatted(host)
-                : "the file, or another machine takes its place: --replace " + host;
+                ? "remove it from its pool with `davit hosts remove %1$s --unreachable %1$s`"
+                        .formatted(host)
+                : "remove it from the spec, or replace its machine using --replace " + host;
     }
 
     private OperationRecord end(OperationFeed feed, OperationState state, List<Blocker> causes) {
@@ -311,7 +313,7 @@ public final class Executor {
                         Blocker.of(
                                         s.detail(),
                                         s.remedy().isEmpty()
-                                                ? "apply again, or resume it"
+                                                ? "apply again, or resume the operation"
                                                 : s.remedy())
                                 .at(s.step().host(), s.step().role(), s.step().id()))
                 .toList();
@@ -342,9 +344,10 @@ public final class Executor {
                         && counts.merge(step.id(), 1, Integer::sum) >= REPEATS) {
                     found.add(
                             Blocker.of(
-                                            "it ended well %s times and is still needed: %s"
+                                            "the step succeeded %s times, but the next plan still needs it: %s"
                                                     .formatted(REPEATS + 1, step.reason()),
-                                            "does something else change it? See the host's log")
+                                            "check whether another program reverts the change; see"
+                                                    + " the agent's log on the host")
                                     .at(step.host(), step.role(), step.id()));
                 }
             }

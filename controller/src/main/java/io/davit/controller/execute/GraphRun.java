@@ -106,7 +106,7 @@ final class GraphRun {
                     return;
                 }
                 if (broken.isPresent()) {
-                    skip(steps.subList(next, steps.size()), broken.get() + " did not end well");
+                    skip(steps.subList(next, steps.size()), broken.get() + " did not succeed");
                     return;
                 }
                 int count = doFrom(steps, next);
@@ -115,7 +115,7 @@ final class GraphRun {
                             steps.subList(next, steps.size()).stream()
                                     .filter(s -> !ends.ended(s.id()))
                                     .toList(),
-                            "a step before it on this host did not end well");
+                            "an earlier step on this host did not succeed");
                     return;
                 }
                 next += count;
@@ -205,12 +205,12 @@ final class GraphRun {
             end(
                     first,
                     new StepOutcome.Failed(
-                            "cannot prepare what to send: " + e.getMessage(), List.of()));
+                            "cannot prepare the step for the agent: " + e.getMessage(), List.of()));
             return 0;
         }
         if (cancellation.stops(
                 first)) { // whoever cancels tells only hosts whose step it finds running
-            end(first, Cancellation.outcome("before it was sent"));
+            end(first, Cancellation.outcome("the step had not been sent to the host"));
             return 0;
         }
         try {
@@ -235,7 +235,10 @@ final class GraphRun {
                         : Optional.<ArtifactFile>empty();
         if (file.isPresent()) {
             try {
-                feed.says(step.id(), "the controller gets " + file.get().fileName(), List.of());
+                feed.says(
+                        step.id(),
+                        "the controller is downloading " + file.get().fileName(),
+                        List.of());
                 services.artifacts().stage(file.get());
             } catch (ArtifactException e) {
                 return Optional.of(
@@ -258,16 +261,16 @@ final class GraphRun {
             var outcome =
                     switch (end) {
                         case BatchEnd.Finished _ ->
-                                new StepOutcome.Unknown("the agent told no result");
+                                new StepOutcome.Unknown("the agent returned no result");
                         case BatchEnd.ContactLost _ when first.work() instanceof AgentWork.Reboot ->
-                                new StepOutcome.Changed("it shuts down");
+                                new StepOutcome.Changed("the host is shutting down");
                         case BatchEnd.ContactLost lost ->
                                 new StepOutcome.Unknown("contact lost: " + lost.why());
                         case BatchEnd.Refused refused when refused.code().equals("busy") ->
                                 new StepOutcome.Retry(Duration.ofSeconds(5), refused.why());
                         case BatchEnd.Refused refused ->
                                 new StepOutcome.Failed(
-                                        "the agent refused: %s: %s"
+                                        "the agent refused the step: %s: %s"
                                                 .formatted(refused.code(), refused.why()),
                                         List.of());
                     };

@@ -110,7 +110,7 @@ public final class LivePlanner {
                         bindings,
                         record,
                         observe(host, Set.of()),
-                        Catalog.unknown("nothing is fetched for a snapshot", ""),
+                        Catalog.unknown("a snapshot does not download artifacts", ""),
                         material.material(cluster),
                         timer.now(),
                         approval));
@@ -125,7 +125,7 @@ public final class LivePlanner {
                 bindings,
                 record,
                 etcd.readInto(hosts, members, READ_NODES),
-                Catalog.unknown("nothing is fetched for a reboot", ""),
+                Catalog.unknown("a reboot does not download artifacts", ""),
                 approval);
     }
 
@@ -166,7 +166,7 @@ public final class LivePlanner {
                         cluster.bindings(),
                         cluster.record(),
                         readNodes(observe(asked, Set.of()), servers, READ_NODES),
-                        Catalog.unknown("nothing is fetched for a look", ""),
+                        Catalog.unknown("a read-only check does not download artifacts", ""),
                         material.material(spec.cluster().name()),
                         timer.now(),
                         Approval.of(false)));
@@ -300,7 +300,8 @@ public final class LivePlanner {
                 hosts.add(answer.get());
             }
         } catch (ExecutionException e) {
-            throw new IllegalStateException("cannot observe hosts: " + e.getCause(), e);
+            throw new IllegalStateException(
+                    "cannot read the state of the hosts: " + e.getCause(), e);
         }
         return ObservedCluster.of(hosts);
     }

@@ -34,10 +34,12 @@ final class LostInTurn {
                         .filter(host -> isInTurn(byHost.getOrDefault(host, List.of())))
                         .map(host ->
                                 Blocker.of(
-                                                "it has been away since its turn, and what has"
-                                                        + " struck it may strike the next worker",
-                                                "bring it back, look why it went, and resume; davit"
-                                                        + " apply goes on without it")
+                                                "the host has been offline since this operation"
+                                                    + " changed it, and the next worker may fail in"
+                                                    + " the same way",
+                                                "bring the host back online, find the cause, and"
+                                                    + " resume the operation; to continue without"
+                                                    + " the host, run `davit apply`")
                                         .at(host, Role.WORKER.text()))
                         .toList();
         return plan.with(lost, List.of(), List.of());

@@ -29,28 +29,28 @@ final class NextBoot {
     /** Ends well once the host answers from another boot. */
     StepOutcome await(AwaitBoot await, Consumer<String> saying, Cancellation cancellation)
             throws InterruptedException {
-        saying.accept("it boots");
+        saying.accept("the host is rebooting");
         var begun = timer.moment();
         var away = begun;
         while (true) {
             var boot = boot(await.host());
             if (boot.isPresent() && !boot.get().equals(await.bootId())) {
-                return new StepOutcome.Changed("has booted anew");
+                return new StepOutcome.Changed("the host has rebooted");
             }
             if (boot.isEmpty()) {
                 away = timer.moment();
             } else if (timer.isOver(away, STILL_HERE)) {
-                return new StepOutcome.Retry(Duration.ZERO, "it has not shut down");
+                return new StepOutcome.Retry(Duration.ZERO, "the host has not shut down");
             }
             if (cancellation.asked()) {
-                return Cancellation.outcome("it boots");
+                return Cancellation.outcome("the host is rebooting");
             }
             if (timer.isOver(begun, await.deadline())) {
                 return new StepOutcome.Blocked(
-                        "it has not come back within %d min of its reboot"
+                        "the host did not reconnect within %d min of its reboot"
                                 .formatted(await.deadline().toMinutes()),
-                        "look at its console, and switch it on; once davit hosts has it connected,"
-                                + " resume the operation: davit operations resume");
+                        "check the host's console and power; when `davit hosts` shows it as"
+                                + " connected, run `davit operations resume`");
             }
             timer.sleep(POLL);
         }

@@ -148,7 +148,10 @@ public record OperationRecord(
 
     /** It stands until somebody resumes it. */
     OperationRecord pausedBy(String who, Instant now) {
-        var why = Blocker.of("paused by " + who, "davit operations resume " + id);
+        var why =
+                Blocker.of(
+                        "paused by " + who,
+                        "to continue, run `davit operations resume " + id + "`");
         return ended(OperationState.PAUSED, List.of(why), List.of(), now);
     }
 

@@ -72,7 +72,7 @@ public final class Operations implements AutoCloseable {
         var other = running(operation.cluster());
         if (other.isPresent()) {
             throw new OperationRefusedException(
-                    "operation %s already runs for cluster %s: davit operations watch %s"
+                    "operation %s is already running on cluster %s; follow it with `davit operations watch %s`"
                             .formatted(other.get().id(), operation.cluster(), other.get().id()));
         }
         var feed = executor.feed(operation);
@@ -92,7 +92,8 @@ public final class Operations implements AutoCloseable {
                     .interrupt(); // the controller stops; the store says RUNNING, so it runs on
             // later
         } catch (RuntimeException e) {
-            LOG.error("operation {} ended by an error", feed.operation().id(), e);
+            LOG.error(
+                    "operation {} stopped because of an internal error", feed.operation().id(), e);
             endFailed(feed, e);
         } finally {
             synchronized (this) {
@@ -111,8 +112,9 @@ public final class Operations implements AutoCloseable {
                                 OperationState.NEEDS_ATTENTION,
                                 List.of(
                                         Blocker.of(
-                                                "the controller failed: " + why,
-                                                "see its log; then resume the operation")),
+                                                "internal error in the controller: " + why,
+                                                "check the controller's log, then resume the"
+                                                        + " operation")),
                                 List.of(),
                                 executor.timer().now());
         EndRecorder.store("operation " + end.id(), executor.timer(), () -> feed.ended(end));
@@ -137,7 +139,7 @@ public final class Operations implements AutoCloseable {
         if (operation.state() == OperationState.DONE
                 || operation.state() == OperationState.NEEDS_APPROVAL) {
             throw new OperationRefusedException(
-                    "cannot resume operation " + id + ": it is " + operation.state());
+                    "cannot resume operation " + id + ": its state is " + operation.state());
         }
         return again(
                 operation.running(operation.envelope()),
@@ -164,7 +166,7 @@ public final class Operations implements AutoCloseable {
         var operation = ended(id);
         if (operation.state() != OperationState.NEEDS_APPROVAL) {
             throw new OperationRefusedException(
-                    "cannot approve operation " + id + ": it is " + operation.state());
+                    "cannot approve operation " + id + ": its state is " + operation.state());
         }
         return again(
                 operation.running(operation.envelope().with(operation.outsideEnvelope())),
@@ -176,12 +178,13 @@ public final class Operations implements AutoCloseable {
         var newer = newerThan(operation);
         if (newer.isPresent()) {
             throw new OperationRefusedException(
-                    "cannot run operation %s on: a newer one is %s"
+                    "cannot continue operation %s: the newer operation %s has replaced it"
                             .formatted(operation.id(), newer.get().id()));
         }
         var other = running(operation.cluster());
         if (other.isPresent()) {
-            throw new OperationRefusedException("operation " + other.get().id() + " runs");
+            throw new OperationRefusedException(
+                    "operation " + other.get().id() + " is already running");
         }
         store.save(operation);
         start(operation, cancellation, false);
@@ -209,7 +212,7 @@ public final class Operations implements AutoCloseable {
     private OperationRecord ended(String id) throws OperationRefusedException {
         var operation = find(id);
         if (!operation.state().ended()) {
-            throw new OperationRefusedException("operation " + id + " runs");
+            throw new OperationRefusedException("operation " + id + " is already running");
         }
         return operation;
     }
@@ -278,7 +281,10 @@ public final class Operations implements AutoCloseable {
         var running = Optional.ofNullable(byCluster.get(operation.cluster()));
         if (running.isEmpty() || !running.get().feed().operation().id().equals(operation.id())) {
             throw new OperationRefusedException(
-                    "cannot stop operation " + operation.id() + ": it is " + operation.state());
+                    "cannot stop operation "
+                            + operation.id()
+                            + ": its state is "
+                            + operation.state());
         }
         how.accept(running.get().cancellation());
         return running.get().feed();

@@ -12,7 +12,7 @@ final class Outcomes {
     static StepRecord apply(StepRecord step, StepOutcome outcome, Instant now) {
         return switch (outcome) {
             case StepOutcome.Unchanged _ ->
-                    step.ended(StepState.UNCHANGED, "was so already", "", List.of(), now);
+                    step.ended(StepState.UNCHANGED, "no change needed", "", List.of(), now);
             case StepOutcome.Changed changed ->
                     step.ended(StepState.CHANGED, changed.what(), "", List.of(), now);
             case StepOutcome.Retry retry ->
@@ -25,7 +25,7 @@ final class Outcomes {
                     step.ended(
                             StepState.FAILED,
                             failed.why(),
-                            "mend the cause, then apply again or resume the operation",
+                            "fix the cause, then apply again or resume the operation",
                             failed.logLines(),
                             now);
             case StepOutcome.Unknown unknown ->

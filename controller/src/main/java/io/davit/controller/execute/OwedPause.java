@@ -70,7 +70,8 @@ final class OwedPause {
                         List.of(),
                         List.of(),
                         List.of(
-                                "the last operation did not come to it, so this one has it: "
+                                "the previous operation stopped before its planned pause, so this"
+                                        + " operation will "
                                         + wanted.get().what()));
     }
 

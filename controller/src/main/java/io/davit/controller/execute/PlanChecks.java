@@ -74,10 +74,11 @@ public final class PlanChecks {
                         step.hostId().orElseThrow(),
                         host ->
                                 Blocker.of(
-                                                "an agent of version %s would refuse a step: %s"
+                                                "the host's agent (version %s) would refuse a step: %s"
                                                         .formatted(others.get(host), refused.why()),
-                                                "davit agents upgrade, or upgrade the controller"
-                                                        + " where that is the older one")
+                                                "run `davit agents upgrade`; if the controller is"
+                                                        + " older than the agent, upgrade the"
+                                                        + " controller instead")
                                         .at(step.host(), step.role(), step.id()));
             }
         }

@@ -28,7 +28,7 @@ public final class Progress {
                         .toList();
         if (!toGo.isEmpty()) {
             parts.add(
-                    "%d restart%s to go, next: %s"
+                    "%d restart%s remaining, next: %s"
                             .formatted(toGo.size(), toGo.size() == 1 ? "" : "s", toGo.getFirst()));
         }
         // a turn that is waited for runs from the beginning

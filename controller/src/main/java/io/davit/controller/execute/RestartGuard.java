@@ -54,7 +54,7 @@ final class RestartGuard {
     private static final Duration READING = Duration.ofSeconds(5);
 
     private static final Optional<StepOutcome> UNREAD =
-            Optional.of(new StepOutcome.Retry(READING, "cannot read this host's own state"));
+            Optional.of(new StepOutcome.Retry(READING, "cannot read this host's current state"));
 
     private final Agents agents;
 
@@ -138,7 +138,8 @@ final class RestartGuard {
         }
         return down.map(it ->
                 new StepOutcome.Retry(
-                        READING, "no other %s host goes while %s".formatted(role.text(), it)));
+                        READING,
+                        "no other %s host is restarted while %s".formatted(role.text(), it)));
     }
 
     private Optional<StepOutcome> forbidsRestart(
@@ -184,9 +185,9 @@ final class RestartGuard {
                 return Optional.of(
                         other.name()
                                 + reading.map(it ->
-                                                " does not serve (%s); see davit why %s, or davit hosts reboot %2$s"
+                                                " is unhealthy (%s); run `davit why %s` or `davit hosts reboot %2$s`"
                                                         .formatted(it.error(), other.name()))
-                                        .orElse(" is away"));
+                                        .orElse(" is offline"));
             }
         }
         return Optional.empty();
@@ -220,7 +221,7 @@ final class RestartGuard {
         var membership = EtcdMembership.of(readMembers(cluster), host);
         if (membership.members().isEmpty()) {
             return Optional.of(
-                    new StepOutcome.Retry(READING, "no member of etcd tells the others"));
+                    new StepOutcome.Retry(READING, "no etcd member reports the member list"));
         }
         var member = membership.memberOf(host);
         return member.isEmpty()
@@ -246,12 +247,13 @@ final class RestartGuard {
             case QuorumGuard.AllowedWithDowntime with when allowDowntime -> Optional.empty();
             case QuorumGuard.AllowedWithDowntime with ->
                     Optional.of(
-                            new StepOutcome.Blocked(with.why(), "accept it with --allow-downtime"));
+                            new StepOutcome.Blocked(
+                                    with.why(), "accept the downtime with --allow-downtime"));
             case QuorumGuard.Refused refused ->
                     Optional.of(
                             new StepOutcome.Blocked(
-                                    "quorum guard: " + refused.why(),
-                                    "bring the other etcd members back first"));
+                                    "etcd would lose its quorum: " + refused.why(),
+                                    "bring the other etcd members back online first"));
         };
     }
 
@@ -278,7 +280,8 @@ final class RestartGuard {
                 : Optional.of(
                         new StepOutcome.Blocked(
                                 "no other %s host is ready".formatted(role.text()),
-                                "mend the others first, or accept downtime with --allow-downtime"));
+                                "repair the other hosts first, or accept the downtime with"
+                                        + " --allow-downtime"));
     }
 
     /**
@@ -296,8 +299,9 @@ final class RestartGuard {
                 ? Optional.empty()
                 : Optional.of(
                         new StepOutcome.Blocked(
-                                "no control-plane host that stays is ready",
-                                "mend the others first, or put this one back into the spec"));
+                                "no remaining control-plane host is ready",
+                                "repair the other hosts first, or put this host back into the"
+                                        + " spec"));
     }
 
     /** Readings of all hosts with a role that answer, all at once. */

@@ -126,10 +126,10 @@ public final class RunningSteps implements CertificateSigner, ArtifactGate, Blob
                         .orElseThrow(() ->
                                 new BlobRefusedException(
                                         BlobRefusedException.Cause.NOT_ASKED,
-                                        "no step that runs on this host now makes it"));
+                                        "no step that is running on this host produces this file"));
         if (right.onItsWay.isPresent()) {
             throw new BlobRefusedException(
-                    BlobRefusedException.Cause.NOT_ASKED, "it is on its way already");
+                    BlobRefusedException.Cause.NOT_ASKED, "the file is already being uploaded");
         }
         right.onItsWay = Optional.of(breakOff);
         return right;
@@ -173,7 +173,8 @@ public final class RunningSteps implements CertificateSigner, ArtifactGate, Blob
         public void finish() throws IOException, BlobRefusedException {
             if (sending(from, head).filter(now -> now == right).isEmpty()) {
                 throw new BlobRefusedException(
-                        BlobRefusedException.Cause.NOT_ASKED, "the step that it is for has ended");
+                        BlobRefusedException.Cause.NOT_ASKED,
+                        "the step that produces this file has finished");
             }
             incoming.finish();
             over(right);
@@ -193,7 +194,7 @@ public final class RunningSteps implements CertificateSigner, ArtifactGate, Blob
                 certificate(from, operationId, stepId)
                         .orElseThrow(() ->
                                 new StepUnknownException(
-                                        "no such step of this operation runs on this host now"));
+                                        "this step of the operation is not running on this host"));
         return issuer.issue(right.cluster(), from, right.profile(), csr);
     }
 

@@ -94,7 +94,7 @@ final class SystemWorkloadReadings {
             String missing =
                     lacking(await.via())
                             .map(it -> text(it, await.lackingBefore()))
-                            .orElse("no server tells of kube-system");
+                            .orElse("no server reports the state of kube-system");
             if (missing.isEmpty()) {
                 return new StepOutcome.Unchanged();
             }
@@ -104,10 +104,9 @@ final class SystemWorkloadReadings {
             }
             if (timer.isOver(begun, await.deadline())) {
                 return new StepOutcome.Blocked(
-                        "since the upgrade " + missing,
-                        "mend the cause, then apply again, or take the way back; kubectl -n"
-                                + " kube-system get pods tells more. It is not waited for a second"
-                                + " time");
+                        "after the upgrade, " + missing,
+                        "run `kubectl -n kube-system get pods` for details; fix the cause and apply"
+                            + " again, or roll back. The next apply does not wait for these Pods");
             }
             timer.sleep(POLL);
         }

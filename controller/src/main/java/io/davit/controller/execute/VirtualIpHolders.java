@@ -106,12 +106,13 @@ final class VirtualIpHolders {
         return holders.size() > 1
                 ? new StepOutcome.Blocked(
                         said(await, holders)
-                                + " at once: they do not hear each other's VRRP (IP protocol 112)",
-                        "let IP protocol 112 through between the load balancers' addresses, in"
-                                + " their firewalls and in those between them; then apply again")
+                                + " at the same time: the load balancers do not receive each"
+                                + " other's VRRP packets (IP protocol 112)",
+                        "allow IP protocol 112 between the load balancers, in their own firewalls"
+                                + " and in any firewall between them; then apply again")
                 : new StepOutcome.Blocked(
                         "%s after %d s"
                                 .formatted(said(await, holders), await.deadline().toSeconds()),
-                        "see journalctl -u keepalived on the load balancers; then apply again");
+                        "check `journalctl -u keepalived` on the load balancers, then apply again");
     }
 }

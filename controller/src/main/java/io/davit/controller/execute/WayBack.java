@@ -48,7 +48,7 @@ public final class WayBack {
         boolean holds =
                 operation.state() == OperationState.RUNNING
                         || operation.state() == OperationState.PAUSED;
-        String first = holds ? "cancel it, then " : "";
+        String first = holds ? "cancel the operation, then " : "";
         // of what this plan changes: an earlier one may be through with etcd
         String which =
                 etcd.isEmpty()
@@ -56,10 +56,10 @@ public final class WayBack {
                         : k3s.isEmpty() ? "etcd.version" : "k3s.version and etcd.version";
         String byFile =
                 first
-                        + "write the %s of before into the file again, and apply: nothing is lost"
+                        + "set the previous %s in the spec and apply; no data is lost"
                                 .formatted(which);
         if (servers.isEmpty() && etcd.isEmpty() && minorsUp(k3s) < 0) {
-            return first + "apply the file as it was: nothing is lost";
+            return first + "apply the previous spec; no data is lost";
         }
         boolean k3sAsBefore =
                 minorsUp(servers.isEmpty() ? k3s : servers) == 0 || saved.isPresent() && !server;
@@ -75,11 +75,11 @@ public final class WayBack {
                                         operation.cluster(),
                                         version(k3s).flatMap(K3sVersion::parse),
                                         replaced(etcd)))
-                        .orElse("SNAPSHOT (from before: davit etcd snapshots)");
+                        .orElse("SNAPSHOT");
         return (k3sAsBefore && goesBack(etcd)
-                        ? byFile + "; where a member does not serve, "
+                        ? byFile + "; if an etcd member is unhealthy, "
                         : first)
-                + "davit etcd restore %s --with-versions, for the %s of before; what was written since is lost"
+                + "run `davit etcd restore %s --with-versions` to restore the previous %s; data written after the snapshot is lost"
                         .formatted(name, which)
                 + forWorkers(k3s);
     }
@@ -105,7 +105,10 @@ public final class WayBack {
                 .filter(it -> it.role().equals(Role.WORKER.text()))
                 .findFirst()
                 .flatMap(it -> it.replaced("k3s"))
-                .map(". Workers alone, losing nothing: write upgrade.holdWorkersAt: %s"::formatted)
+                .map(it ->
+                        ". To roll back only the workers, without data loss, set"
+                                + " upgrade.holdWorkersAt: "
+                                + it)
                 .orElse("");
     }
 

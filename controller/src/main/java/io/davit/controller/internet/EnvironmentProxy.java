@@ -91,7 +91,7 @@ final class EnvironmentProxy extends ProxySelector {
             // told below, without the value: it may hold a password
         }
         throw new IllegalArgumentException(
-                "the environment's %s names no proxy that can be used: write it as http://[USER:PASSWORD@]HOST:PORT, or unset it"
+                "the environment variable %s is not a valid proxy URL; use the form http://[USER:PASSWORD@]HOST:PORT, or unset it"
                         .formatted(name));
     }
 

@@ -66,8 +66,9 @@ public final class AddressAdmission implements Admission {
                 .isEmpty()) {
             said = Optional.of(now);
             LOG.warn(
-                    "{} refused a connection from {}, which has {} open ({} may be, of {} in all):"
-                            + " limits in controller.yaml; {} refused since the start",
+                    "{} refused a connection from {}, which already has {} open (the limit is {}"
+                        + " per address and {} in total; see limits in controller.yaml); {} refused"
+                        + " since the controller started",
                     listener,
                     from.getHostAddress(),
                     open.getOrDefault(from, 0),

@@ -48,8 +48,8 @@ final class CallLimit implements ServerInterceptor {
                 } else {
                     call.close(
                             Status.RESOURCE_EXHAUSTED.withDescription(
-                                    "cannot serve the call: too many at once; try again in a"
-                                            + " moment"),
+                                    "cannot serve the call: too many concurrent calls; try again"
+                                            + " shortly"),
                             new Metadata());
                 }
             }

@@ -50,7 +50,7 @@ final class MonitoringRequests extends SimpleChannelInboundHandler<FullHttpReque
         context.channel().config().setAutoRead(false);
         boolean keepAlive = HttpUtil.isKeepAlive(request);
         if (request.decoderResult().isFailure()) {
-            answer(context, Page.saying(400, "the request cannot be read"), false);
+            answer(context, Page.saying(400, "malformed request"), false);
             return;
         }
         var question =
@@ -60,7 +60,7 @@ final class MonitoringRequests extends SimpleChannelInboundHandler<FullHttpReque
                         header(request, HttpHeaderNames.HOST.toString()),
                         header(request, HttpHeaderNames.AUTHORIZATION.toString()));
         if (!free.tryAcquire()) {
-            answer(context, Page.saying(503, "too many requests at once"), false);
+            answer(context, Page.saying(503, "too many concurrent requests"), false);
             return;
         }
         answers.execute(() -> {
@@ -88,17 +88,17 @@ final class MonitoringRequests extends SimpleChannelInboundHandler<FullHttpReque
     private Page page(Question question) {
         try {
             if (!token.accepts(question.authorization())) {
-                return Page.saying(401, "a bearer token is needed");
+                return Page.saying(401, "a valid bearer token is required");
             }
             return question.method().equals(HttpMethod.GET.name())
                     ? pages.get(question.path(), question.authority())
-                    : Page.saying(405, "only GET is answered");
+                    : Page.saying(405, "only GET is supported");
         } catch (IOException e) {
             LOG.error("{}", e.getMessage());
-            return Page.saying(401, "a bearer token is needed");
+            return Page.saying(401, "a valid bearer token is required");
         } catch (RuntimeException e) {
-            LOG.error("cannot make {}", question.path(), e);
-            return Page.saying(500, "the controller failed; its log says why");
+            LOG.error("cannot generate the page {}", question.path(), e);
+            return Page.saying(500, "internal error in the controller; see the controller's log");
         }
     }
 
@@ -139,7 +139,7 @@ final class MonitoringRequests extends SimpleChannelInboundHandler<FullHttpReque
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        LOG.debug("a monitoring connection ended: {}", cause.toString());
+        LOG.debug("a monitoring connection closed: {}", cause.toString());
         context.close();
     }
 }

@@ -75,7 +75,7 @@ public final class MonitoringToken {
             return token.getBytes(StandardCharsets.UTF_8);
         } catch (NoSuchFileException e) {
             throw new IOException(
-                    "cannot read token %s: there is no such file; make it with davit monitoring token"
+                    "cannot read token %s: there is no such file; create it with `davit monitoring token`"
                             .formatted(file),
                     e);
         }

@@ -39,7 +39,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
                 factory.init(anchors);
                 return new Check(issuers, (X509ExtendedTrustManager) factory.getTrustManagers()[0]);
             } catch (GeneralSecurityException | IOException e) {
-                throw new IllegalStateException("cannot trust the issuers of peers", e);
+                throw new IllegalStateException("cannot load the CAs for client certificates", e);
             }
         }
     }
@@ -73,7 +73,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType)
             throws CertificateException {
-        throw new CertificateException("a listener trusts no servers");
+        throw new CertificateException("a listener does not verify server certificates");
     }
 
     @Override

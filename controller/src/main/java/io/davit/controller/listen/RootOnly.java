@@ -19,11 +19,11 @@ final class RootOnly implements Admission {
         try {
             int uid = socket.peerCredentials().uid();
             if (uid != 0) {
-                LOG.warn("denied the admin socket to uid {}", uid);
+                LOG.warn("denied UID {} access to the admin socket", uid);
             }
             return uid == 0;
         } catch (IOException e) {
-            LOG.warn("cannot read who is at the admin socket: {}", e.getMessage());
+            LOG.warn("cannot identify the user connected to the admin socket: {}", e.getMessage());
             return false;
         }
     }

@@ -58,7 +58,7 @@ public final class Tls {
     private static SslContext finish(SslContextBuilder builder) throws SSLException {
         SslContext context = builder.build();
         if (!(context instanceof ReferenceCountedOpenSslContext boring)) {
-            throw new SSLException("cannot make TLS: BoringSSL is not there");
+            throw new SSLException("cannot set up TLS: the BoringSSL library is not available");
         }
         boring.sessionContext().setSessionCacheEnabled(false);
         return new WithoutTickets(boring);
@@ -77,7 +77,7 @@ public final class Tls {
         @Override
         protected void initEngine(SSLEngine engine) {
             if (!(engine instanceof ReferenceCountedOpenSslEngine boring)) {
-                throw new IllegalStateException("a TLS engine that is not BoringSSL's");
+                throw new IllegalStateException("the TLS engine is not BoringSSL");
             }
             SSL.setOptions(boring.sslPointer(), SSL.SSL_OP_NO_TICKET);
         }

@@ -24,40 +24,49 @@ import java.util.stream.Collectors;
 final class FleetMetrics {
 
     static final Metric INFO =
-            Metric.of("davit_controller_version", "The running controller; always 1.", "version");
+            Metric.of(
+                    "davit_controller_version",
+                    "Version of the running controller. Always 1.",
+                    "version");
     static final Metric EPOCH =
             Metric.of(
                     "davit_controller_epoch",
-                    "Number of the controller's epoch; it grows with each start.");
+                    "Epoch of the controller. It increases each time the controller starts.");
     static final Metric CONTROLLER_CERTIFICATE =
             Metric.of(
                     "davit_controller_certificate_not_after_timestamp_seconds",
-                    "Until when the controller's own certificate is valid, in seconds since 1970.");
+                    "Expiry time of the controller's own certificate, as a Unix timestamp.");
     static final Metric REFUSED =
             Metric.of(
                     "davit_controller_connections_refused",
-                    "Connections that a limit of a port refused since the controller's start.",
+                    "Number of connections refused by a connection limit since the controller"
+                            + " started.",
                     "port");
-    static final Metric HOSTS = Metric.of("davit_controller_hosts", "Hosts that are known.");
+    static final Metric HOSTS = Metric.of("davit_controller_hosts", "Number of enrolled hosts.");
     static final Metric CONNECTED =
-            Metric.of("davit_controller_hosts_connected", "Hosts whose agent has a session.");
+            Metric.of(
+                    "davit_controller_hosts_connected",
+                    "Number of hosts whose agent is connected.");
 
     static final Metric AGENTS =
-            Metric.of("davit_controller_agents", "Connected agents of a version.", "version");
+            Metric.of(
+                    "davit_controller_agents",
+                    "Number of connected agents, by version.",
+                    "version");
 
     static final Metric CLUSTER =
             Metric.of(
                     "davit_cluster_version",
-                    "A cluster and its versions; always 1.",
+                    "Versions of the cluster's components, as labels. Always 1.",
                     "cluster",
                     "k3s_version",
                     "etcd_version");
     static final Metric OLD_VERSION =
             Metric.of(
                     "davit_cluster_version_outdated",
-                    "A program of the cluster lacks fixes; why is unsupported, known-holes or"
-                            + " newer-patch. Absent where nothing is known against it, or nobody"
-                            + " could be asked.",
+                    "Present if a cluster component lacks fixes. The label why is unsupported,"
+                            + " known-holes (known vulnerabilities) or newer-patch. Absent if no"
+                            + " problem is known or no release information is available.",
                     "cluster",
                     "program",
                     "why");
@@ -66,104 +75,106 @@ final class FleetMetrics {
     static final Metric HOST_UP =
             Metric.of(
                     "davit_cluster_host_up",
-                    "Whether a host of the cluster is bound and its agent reports: 1 or 0.",
+                    "1 if the host is bound to a machine whose agent is reporting, otherwise 0.",
                     "cluster",
                     "host");
     static final Metric HOST_DRIFT =
             Metric.of(
                     "davit_cluster_host_drift",
-                    "How much of a host is not as it was applied: files, units, packages,"
-                            + " certificates, labels; a service that only does not run is not"
-                            + " counted. Absent while nobody can tell, or an operation acts on the"
-                            + " cluster.",
+                    "Number of files, units, packages, certificates and labels on the host that"
+                        + " differ from the accepted spec. A stopped service is not counted. Absent"
+                        + " while the state is unknown or an operation is running on the cluster.",
                     "cluster",
                     "host");
     static final Metric REBOOT_NEEDED =
             Metric.of(
                     "davit_cluster_host_reboot_needed",
-                    "Whether a host runs on what an upgrade of its packages has replaced: 1 or 0."
-                            + " Absent while it has said nothing since the controller's start.",
+                    "1 if the host needs a reboot after a package upgrade, otherwise 0. Absent"
+                            + " until the host has reported since the controller started.",
                     "cluster",
                     "host");
     static final Metric MEMBERS =
-            Metric.of("davit_cluster_etcd_members", "etcd members in the spec.", "cluster");
+            Metric.of(
+                    "davit_cluster_etcd_members", "Number of etcd members in the spec.", "cluster");
     static final Metric MEMBERS_OK =
             Metric.of(
                     "davit_cluster_etcd_members_ok",
-                    "etcd members whose host reports that they serve reads.",
+                    "Number of etcd members that serve reads, as reported by their hosts.",
                     "cluster");
     static final Metric MEMBERS_SPARE =
             Metric.of(
                     "davit_cluster_etcd_members_spare",
-                    "etcd members that may still be lost without losing quorum; negative: quorum is"
-                            + " lost.",
+                    "Number of additional etcd members that can fail without loss of quorum."
+                            + " Negative if the quorum is lost.",
                     "cluster");
     static final Metric SERVERS =
-            Metric.of("davit_cluster_servers", "k3s servers in the spec.", "cluster");
+            Metric.of("davit_cluster_servers", "Number of K3s servers in the spec.", "cluster");
     static final Metric SERVERS_OK =
             Metric.of(
                     "davit_cluster_servers_ok",
-                    "k3s servers whose host reports that their API is ready.",
+                    "Number of K3s servers whose API is ready, as reported by their hosts.",
                     "cluster");
     static final Metric WORKERS =
-            Metric.of("davit_cluster_workers", "Workers in the spec.", "cluster");
+            Metric.of("davit_cluster_workers", "Number of workers in the spec.", "cluster");
     static final Metric WORKERS_OK =
             Metric.of(
                     "davit_cluster_workers_ok",
-                    "Workers whose host reports that their kubelet is well.",
+                    "Number of workers whose kubelet is healthy, as reported by their hosts.",
                     "cluster");
     static final Metric VIRTUAL_IP_HOLDERS =
             Metric.of(
                     "davit_cluster_virtual_ip_holders",
-                    "Hosts that have the cluster's virtual IP; 1 is right. Absent without one.",
+                    "Number of hosts that have the cluster's virtual IP. It should be 1. Absent if"
+                            + " the cluster has no virtual IP.",
                     "cluster");
     static final Metric SYSTEM_PODS_LACKING =
             Metric.of(
                     "davit_cluster_system_pods_lacking",
-                    "How many Pods of kube-system's workload are not available. Absent where none"
-                            + " is lacking, or no server can tell.",
+                    "Number of unavailable Pods of a kube-system workload. Absent if all Pods are"
+                            + " available or no server reports them.",
                     "cluster",
                     "workload");
     static final Metric OPERATION_RUNNING =
             Metric.of(
                     "davit_cluster_operation_running",
-                    "Whether an operation acts on the cluster: 1 or 0.",
+                    "1 if an operation is running on the cluster, otherwise 0.",
                     "cluster");
     static final Metric OPERATION_STARTED =
             Metric.of(
                     "davit_cluster_operation_started_timestamp_seconds",
-                    "Start of the newest operation, in seconds since 1970.",
+                    "Start time of the latest operation, as a Unix timestamp.",
                     "cluster");
     static final Metric OPERATION_WAITS =
             Metric.of(
                     "davit_cluster_operation_needs_person",
-                    "Whether the newest operation waits for a person, or ended without reaching the"
-                            + " spec: 1 or 0.",
+                    "1 if the latest operation is waiting for an operator or stopped before the"
+                            + " cluster matched the spec, otherwise 0.",
                     "cluster",
                     "state");
     static final Metric SNAPSHOT_TAKEN =
             Metric.of(
                     "davit_etcd_snapshot_last_success_timestamp_seconds",
-                    "When the newest snapshot of the cluster's etcd was held, in seconds since"
-                            + " 1970. Absent before the first.",
+                    "Time when the cluster's newest etcd snapshot was stored, as a Unix timestamp."
+                            + " Absent before the first snapshot.",
                     "cluster");
     static final Metric SNAPSHOT_SIZE =
             Metric.of(
                     "davit_etcd_snapshot_last_size_bytes",
-                    "Size of that snapshot. Absent before the first.",
+                    "Size of the cluster's newest etcd snapshot. Absent before the first snapshot.",
                     "cluster");
 
     static final Metric SNAPSHOT_COPIED =
             Metric.of(
                     "davit_etcd_snapshot_copy_last_success_timestamp_seconds",
-                    "When the newest snapshot was held that is in the second place as well, in"
-                            + " seconds since 1970; 0: none is. Absent without a second place.",
+                    "Time of the newest snapshot that has an off-site copy, as a Unix timestamp, or"
+                            + " 0 if there is none. Absent if off-site copies are not configured.",
                     "cluster");
     static final Metric SNAPSHOT_TRIED =
             Metric.of(
                     "davit_etcd_snapshot_trial_last_success_timestamp_seconds",
-                    "When a snapshot of the cluster was last restored for trial with success, in"
-                            + " seconds since 1970; 0: never. Absent before the first trial.",
+                    "Time of the last successful test restore of a snapshot of the cluster, as a"
+                        + " Unix timestamp, or 0 if none succeeded. Absent before the first test"
+                        + " restore.",
                     "cluster");
 
     static final List<Metric> ALL =

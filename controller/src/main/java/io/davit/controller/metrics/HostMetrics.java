@@ -28,81 +28,85 @@ final class HostMetrics {
     static final Metric ROLE_OK =
             Metric.of(
                     "davit_host_role_ok",
-                    "Whether every watched probe of the role is ok: 1 or 0. Absent until all were"
-                            + " read often enough to tell.",
+                    "1 if all probes of the role pass, otherwise 0. Absent until every probe has a"
+                            + " result.",
                     "role");
     static final Metric PROBE_OK =
             Metric.of(
                     "davit_host_probe_ok",
-                    "Whether the probe is ok: 0 after two failures in a row, 1 after one success.",
+                    "State of the probe: 0 after two consecutive failures, 1 after one success.",
                     "role",
                     "probe");
     static final Metric PROBE_CHANGED =
             Metric.of(
                     "davit_host_probe_changed_timestamp_seconds",
-                    "Since when the probe stands so, in seconds since 1970.",
+                    "Time of the probe's last state change, as a Unix timestamp.",
                     "role",
                     "probe");
     static final Metric ETCD_HAS_LEADER =
             Metric.of(
-                    "davit_host_etcd_has_leader", "Whether the etcd member has a leader: 1 or 0.");
+                    "davit_host_etcd_has_leader",
+                    "1 if the etcd member has a leader, otherwise 0.");
     static final Metric ETCD_LEADER =
-            Metric.of("davit_host_etcd_leader", "Whether the etcd member leads: 1 or 0.");
+            Metric.of("davit_host_etcd_leader", "1 if the etcd member is the leader, otherwise 0.");
     static final Metric ETCD_BYTES =
             Metric.of("davit_host_etcd_database_bytes", "Size of the etcd member's database.");
     static final Metric ETCD_IN_USE =
             Metric.of(
                     "davit_host_etcd_database_in_use_bytes",
-                    "What of the database is in use; the rest comes back by defragmenting it.");
+                    "Size of the part of the etcd database that is in use. Defragmentation frees"
+                            + " the rest.");
     static final Metric ETCD_QUOTA =
             Metric.of(
                     "davit_host_etcd_database_quota_bytes",
-                    "Size at which etcd takes no more writes (alarm NOSPACE).");
+                    "Database size at which etcd stops accepting writes (alarm NOSPACE).");
     static final Metric BACKEND_UP =
             Metric.of(
                     "davit_host_backend_up",
-                    "Whether the load balancer finds this API server up: 1 or 0.",
+                    "1 if the API server passes the load balancer's health check, otherwise 0.",
                     "server");
     static final Metric VIRTUAL_IP =
             Metric.of(
                     "davit_host_virtual_ip_held",
-                    "Whether the host has the virtual IP on an interface: 1 or 0.",
+                    "1 if the host has the virtual IP on an interface, otherwise 0.",
                     "address");
     static final Metric NODE_READY =
             Metric.of(
                     "davit_host_node_ready",
-                    "Whether the node is Ready, as this server's API has it: 1 or 0. Covers the"
+                    "1 if this server's API reports the node as Ready, otherwise 0. Covers the"
                             + " first 1,000 nodes by name.",
                     "node");
     static final Metric DISK_SIZE =
             Metric.of(
                     "davit_host_filesystem_size_bytes",
-                    "Size of the file system below the directory.",
+                    "Size of the file system that contains the directory.",
                     "directory");
     static final Metric DISK_FREE =
             Metric.of(
                     "davit_host_filesystem_free_bytes",
-                    "What programs without privileges can still write there.",
+                    "Free space available to unprivileged users on the file system that contains"
+                            + " the directory.",
                     "directory");
-    static final Metric MEMORY = Metric.of("davit_host_memory_size_bytes", "Memory of the host.");
+    static final Metric MEMORY =
+            Metric.of("davit_host_memory_size_bytes", "Total memory of the host.");
     static final Metric MEMORY_AVAILABLE =
             Metric.of(
                     "davit_host_memory_available_bytes",
-                    "Memory that programs can still get without swapping.");
+                    "Memory available to programs without swapping.");
     static final Metric CLOCK =
             Metric.of(
                     "davit_host_clock_offset_seconds",
-                    "The host's clock minus the controller's, by its heartbeats.");
+                    "The host's clock minus the controller's clock, measured from heartbeats.");
     static final Metric CERTIFICATE =
             Metric.of(
                     "davit_host_certificate_not_after_timestamp_seconds",
-                    "Until when the certificate in the slot is valid, in seconds since 1970.",
+                    "Expiry time of the certificate named by the label slot, as a Unix timestamp.",
                     "role",
                     "slot");
     static final Metric REPORT_AGE =
             Metric.of(
                     "davit_host_report_age_seconds",
-                    "Age of the report that these numbers are of.");
+                    "Age of the agent report that these metrics come from.");
 
     /** In the order in which they are documented. */
     static final List<Metric> ALL =

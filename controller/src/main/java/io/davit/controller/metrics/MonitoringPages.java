@@ -66,9 +66,11 @@ public final class MonitoringPages {
         if (path.equals("/sd")) {
             return AUTHORITY.matcher(authority).matches()
                     ? new Page(200, "application/json", Targets.json(view, authority))
-                    : Page.saying(400, "cannot name targets: the header Host is not an address");
+                    : Page.saying(
+                            400, "cannot list targets: the Host header is not a valid address");
         }
-        return Page.saying(404, "there are /metrics, /metrics/hosts/ID and /sd");
+        return Page.saying(
+                404, "not found; the available paths are /metrics, /metrics/hosts/ID and /sd");
     }
 
     private Page host(String id) {
@@ -76,13 +78,13 @@ public final class MonitoringPages {
                 .filter(host -> host.hostId().value().equals(id))
                 .findFirst()
                 .map(this::host)
-                .orElseGet(() -> Page.saying(404, "no host has this id"));
+                .orElseGet(() -> Page.saying(404, "no host has this ID"));
     }
 
     private Page host(ObservedHost host) {
         HostId id = host.hostId();
         if (!host.connected()) {
-            return Page.saying(503, "the agent of host " + id + " is away");
+            return Page.saying(503, "the agent of host " + id + " is offline");
         }
         return view.report(id)
                 .filter(Reported::fresh)
@@ -91,7 +93,6 @@ public final class MonitoringPages {
                                 200,
                                 TEXT_FORMAT,
                                 HostMetrics.page(report, host.clockOffset(), clock.instant())))
-                .orElseGet(
-                        () -> Page.saying(503, "host " + id + " has no report that is new enough"));
+                .orElseGet(() -> Page.saying(503, "host " + id + " has not sent a recent report"));
     }
 }

@@ -265,12 +265,12 @@ public record RoleInventory(
 
         /** As the agent tells them apart. */
         public enum Kind {
-            NOT_OURS("not ours: "),
+            NOT_OURS("not managed by Davit: "),
             PORT_IN_USE("port in use: "),
             UNSUPPORTED_SYSTEM(""),
             /** The controller may hold the package. */
             NO_PACKAGE_SOURCE("no package source: "),
-            LEFTOVER_NETWORK("leftover network: "),
+            LEFTOVER_NETWORK("leftover network configuration: "),
             NOEXEC(""),
             CGROUPS(""),
             /** Of an agent that knows more kinds. */

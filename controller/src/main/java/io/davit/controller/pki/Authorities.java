@@ -60,8 +60,7 @@ final class Authorities {
         String pem =
                 certificatePem(reads, id)
                         .orElseThrow(() ->
-                                new StoreException(
-                                        "cannot find authority %s in the state".formatted(id)));
+                                new StoreException("cannot find CA %s in the state".formatted(id)));
         return Pem.certificates(pem).getFirst();
     }
 

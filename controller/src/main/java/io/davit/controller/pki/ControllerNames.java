@@ -25,12 +25,12 @@ public record ControllerNames(List<String> all) {
         all = List.copyOf(all);
         if (all.isEmpty()) {
             throw new IllegalArgumentException(
-                    "cannot name controller: no name or address is given");
+                    "the controller needs at least one DNS name or IP address");
         }
         for (String name : all) {
             if (!isAddress(name) && !isName(name)) {
                 throw new IllegalArgumentException(
-                        "cannot name controller \"%s\": it is neither a DNS name nor an IP address"
+                        "invalid controller name \"%s\": it is neither a DNS name nor an IP address"
                                 .formatted(Names.printable(name)));
             }
         }

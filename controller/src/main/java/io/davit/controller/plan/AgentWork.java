@@ -101,7 +101,7 @@ public sealed interface AgentWork extends Work {
 
         @Override
         public String what() {
-            return "%s %s (held for %s)".formatted(packageName, offered, set.version());
+            return "%s %s (cached for %s)".formatted(packageName, offered, set.version());
         }
     }
 
@@ -214,7 +214,7 @@ public sealed interface AgentWork extends Work {
 
         @Override
         public String what() {
-            return unprepared.isEmpty() ? "users, directories" : String.join(", ", unprepared);
+            return unprepared.isEmpty() ? "users and directories" : String.join(", ", unprepared);
         }
     }
 
@@ -247,7 +247,7 @@ public sealed interface AgentWork extends Work {
             if (eraseVolumes) {
                 return "role, its data and its volumes";
             }
-            return "role and " + (data == Disposal.DESTROY ? "its data" : "not its data");
+            return "role" + (data == Disposal.DESTROY ? " and its data" : ", keeping its data");
         }
     }
 

@@ -70,7 +70,9 @@ final class ArtifactWork {
         String note =
                 there.isEmpty()
                         ? ""
-                        : same ? "not in place" : Reason.VERSION + there.get().version();
+                        : same
+                                ? "downloaded but not installed"
+                                : Reason.VERSION + there.get().version();
         if (input && there.isPresent() && runsAnother(name, file.get().sha256())) {
             fetch(file.get(), there.get(), new Reason(why, note));
             beforeStart.add(step("artifact." + name, ensure, new Reason(why, note)));
@@ -124,10 +126,10 @@ final class ArtifactWork {
                 catalog.problem(name)
                         .orElseGet(() ->
                                 new Catalog.Problem(
-                                        "cannot find %s %s for %s among what is published"
+                                        "cannot find a published release of %s %s for %s"
                                                 .formatted(name, version, arch),
-                                        "check the version, or where the controller takes"
-                                                + " artifacts from"));
+                                        "check the version and the artifact sources in"
+                                                + " controller.yaml"));
         return Blocker.of(problem.cause(), problem.remedy());
     }
 

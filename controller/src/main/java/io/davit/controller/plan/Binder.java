@@ -47,10 +47,10 @@ final class Binder {
                     draft.block(
                             blocker(
                                     spec,
-                                    "host %s is bound to %s, but is not enrolled"
+                                    "machine %s is bound to %s, but is no longer enrolled"
                                             .formatted(id.get(), spec.name()),
-                                    "has it been removed? Enrol the machine again under another"
-                                            + " host name"));
+                                    "if the machine was removed, enroll it again and give it a"
+                                            + " different host name in the spec"));
                     continue;
                 }
                 addressTaken(input, spec, observed.get(), draft);
@@ -59,10 +59,10 @@ final class Binder {
                                 draft.block(
                                         blocker(
                                                 spec,
-                                                "host %s cannot be %s: %s"
+                                                "machine %s cannot be used as %s: %s"
                                                         .formatted(id.get(), spec.name(), why),
-                                                "give the role to a host that was enrolled for"
-                                                        + " it")));
+                                                "assign the role to a host whose join token allows"
+                                                        + " that role")));
                 var host = new BoundHost(spec, observed.get());
                 hosts.put(spec.name(), host);
                 var given = input.bindings().roles().getOrDefault(spec.name(), List.of());
@@ -137,8 +137,12 @@ final class Binder {
         if (observed.isEmpty()) {
             draft.block(
                     Blocker.of(
-                                    "host " + id + " is bound to " + name + ", but is not enrolled",
-                                    "see \"davit hosts\"")
+                                    "machine "
+                                            + id
+                                            + " is bound to "
+                                            + name
+                                            + ", but is no longer enrolled",
+                                    "run `davit hosts` to list the enrolled machines")
                             .at(name));
             return;
         }
@@ -164,7 +168,7 @@ final class Binder {
                 draft.block(
                         blocker(
                                 spec,
-                                "address taken: agent %s connects from %s, but %s is bound to %s"
+                                "address conflict: agent %s connects from %s, but %s is already bound to machine %s"
                                         .formatted(
                                                 other.hostId(),
                                                 spec.address(),
@@ -177,16 +181,17 @@ final class Binder {
             draft.block(
                     blocker(
                             spec,
-                            "its agent connects from %s, not from %s"
+                            "the host's agent connects from %s, but the spec has the address %s"
                                     .formatted(bound.peerAddress(), spec.address()),
-                            "give the machine its address back, or check for address translation"));
+                            "restore the machine's original address, or check for NAT between the"
+                                    + " host and the controller"));
         }
     }
 
     /** How a machine comes back under its name that was made anew, or that another one replaces. */
     private static String replacement(HostSpec spec) {
-        return "find out which machine it is; if it replaces the old one, or that was installed"
-                + " anew, apply with --replace "
+        return "check which machine this is; if it is a replacement or a reinstall of the old"
+                + " machine, apply with --replace "
                 + spec.name();
     }
 
@@ -216,7 +221,8 @@ final class Binder {
                                                     fit.stream()
                                                             .map(h -> h.hostId().value())
                                                             .toList())),
-                            "stop all but one, or remove the others with \"davit hosts remove\""));
+                            "stop all but one of these agents, or remove the others with `davit"
+                                    + " hosts remove`"));
             return Optional.empty();
         }
         if (there.isEmpty()) {
@@ -225,12 +231,12 @@ final class Binder {
             draft.block(
                     blocker(
                             spec,
-                            "the agent at %s cannot be %s: %s"
+                            "the machine at %s cannot be used as %s: %s"
                                     .formatted(
                                             spec.address(),
                                             spec.name(),
                                             whyNot(there.getFirst(), spec, cluster).orElseThrow()),
-                            "see \"davit hosts\""));
+                            "run `davit hosts` to check the machine's state"));
         }
         return Optional.empty();
     }
@@ -245,10 +251,13 @@ final class Binder {
             String id = waits.get().hostId().value();
             return blocker(
                     spec,
-                    "agent %s enrolled from %s and waits for approval (%s)"
+                    "agent %s enrolled from %s and is waiting for approval (fingerprint: %s)"
                             .formatted(
                                     id, spec.address(), waits.get().enrolment().fingerprintWords()),
-                    "compare the words, then davit hosts approve " + id);
+                    "compare the fingerprint with the output of `davit-agent fingerprint` on the"
+                            + " host, then run `davit hosts approve "
+                            + id
+                            + "`");
         }
         var claims =
                 input.observed().hosts().values().stream()
@@ -264,24 +273,28 @@ final class Binder {
                                 "no agent connects from %s; agent %s reports this address but connects from %s (unconfirmed)"
                                         .formatted(
                                                 spec.address(), host.hostId(), host.peerAddress()),
-                                "an address counts only where the connection comes from it"))
+                                "Davit identifies a host by the source address of its connection;"
+                                    + " use that address in the spec, or fix the host's routing or"
+                                    + " NAT"))
                 .orElseGet(() ->
                         blocker(
                                 spec,
                                 "no agent connects from " + spec.address(),
-                                "install the agent there with a token of \"davit token create\""));
+                                "install the agent on that host, with a join token from `davit"
+                                        + " token create`"));
     }
 
     private static Optional<String> whyNot(ObservedHost host, HostSpec spec, String cluster) {
         var enrolment = host.enrolment();
         if (enrolment.retired()) {
-            return Optional.of("it was given up while nobody reached it, and is retired");
+            return Optional.of("it is retired, because it was force-removed while offline");
         }
         if (!enrolment.approved()) {
-            return Optional.of("it waits for approval (davit hosts approve " + host.hostId() + ")");
+            return Optional.of(
+                    "it is waiting for approval (run `davit hosts approve " + host.hostId() + "`)");
         }
         if (!enrolment.cluster().isEmpty()) {
-            return Optional.of("it is in cluster " + enrolment.cluster());
+            return Optional.of("it already belongs to cluster " + enrolment.cluster());
         }
         return new BoundHost(spec, host).senseless().or(() -> beyondScope(host, spec, cluster));
     }
@@ -290,12 +303,13 @@ final class Binder {
     private static Optional<String> beyondScope(ObservedHost host, HostSpec spec, String cluster) {
         var enrolment = host.enrolment();
         if (!enrolment.allowedCluster().isEmpty() && !enrolment.allowedCluster().equals(cluster)) {
-            return Optional.of("its token was for cluster " + enrolment.allowedCluster());
+            return Optional.of(
+                    "its join token was limited to cluster " + enrolment.allowedCluster());
         }
         for (Role role : spec.roles()) {
             if (!enrolment.allowedRoles().isEmpty()
                     && !enrolment.allowedRoles().contains(role.text())) {
-                return Optional.of("its token was not for the role " + role);
+                return Optional.of("its join token did not allow the role " + role);
             }
         }
         return Optional.empty();

@@ -68,8 +68,9 @@ public record BoundHost(HostSpec spec, ObservedHost observed) {
     /** What to do about a host that is needed and away. */
     String wayBack() {
         return isEvicted()
-                ? "it was evicted and cannot come back: take it out of the spec, then apply again"
-                : "bring it back, then apply again";
+                ? "the host was evicted and cannot rejoin; remove it from the spec, then apply"
+                        + " again"
+                : "bring the host back online, then apply again";
     }
 
     /**
@@ -103,7 +104,7 @@ public record BoundHost(HostSpec spec, ObservedHost observed) {
                 .map(Observation::facts)
                 .filter(HostFacts::isOfUnknownArchitecture)
                 .map(facts ->
-                        "it says that its architecture is \"%s\"; there are amd64 and arm64"
+                        "its agent reports the architecture \"%s\"; only amd64 and arm64 are supported"
                                 .formatted(facts.arch()));
     }
 

@@ -23,21 +23,21 @@ final class Certificates {
             return Optional.of(new Reason(Why.CERTIFICATE_ENDS, "valid until " + is.notAfter()));
         }
         if (!is.keyMatches()) {
-            return differs("its key is not beside it");
+            return differs("the private key is missing or does not match");
         }
         if (!(wanted.issuerSha256() instanceof Ref.Known known)
                 || !known.id().equals(is.issuerSha256())) {
-            return differs("another issuer");
+            return differs("issued by a different CA");
         }
         if (!is.commonName().equals(wanted.commonName())) {
-            return differs("names " + is.commonName());
+            return differs("the common name is " + is.commonName());
         }
         if (!Set.copyOf(is.dnsNames()).equals(Set.copyOf(wanted.dnsNames()))
                 || !Set.copyOf(is.ipAddresses()).equals(Set.copyOf(wanted.ipAddresses()))) {
-            return differs("other names or addresses");
+            return differs("different DNS names or IP addresses");
         }
         if (!Set.copyOf(is.extendedKeyUsages()).equals(Set.copyOf(wanted.extendedKeyUsages()))) {
-            return differs("other key usages");
+            return differs("different key usages");
         }
         return Optional.empty();
     }

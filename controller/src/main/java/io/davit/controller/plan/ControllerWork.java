@@ -71,7 +71,7 @@ public sealed interface ControllerWork extends Work {
     record MarkServerCredentialsGiven(int version) implements ControllerWork {
         @Override
         public String what() {
-            return "hosts get server credentials of version " + version;
+            return "hosts receive server credentials version " + version;
         }
     }
 
@@ -80,7 +80,7 @@ public sealed interface ControllerWork extends Work {
     record MarkServerCredentialsAlone(int version) implements ControllerWork {
         @Override
         public String what() {
-            return "only server credentials of version " + version + " count";
+            return "only server credentials version " + version + " is accepted";
         }
     }
 
@@ -99,7 +99,7 @@ public sealed interface ControllerWork extends Work {
 
         @Override
         public String what() {
-            return "etcd incarnation " + incarnation + " of " + members.size();
+            return "etcd cluster " + incarnation + " of size " + members.size();
         }
     }
 
@@ -108,7 +108,7 @@ public sealed interface ControllerWork extends Work {
     record MarkEtcdBootstrapped(String incarnation) implements ControllerWork {
         @Override
         public String what() {
-            return "etcd incarnation " + incarnation;
+            return "etcd cluster " + incarnation;
         }
     }
 
@@ -121,7 +121,7 @@ public sealed interface ControllerWork extends Work {
             implements ControllerWork {
         @Override
         public String what() {
-            return "etcd incarnation %s of snapshot %s"
+            return "etcd cluster %s, restored from snapshot %s"
                     .formatted(etcd.incarnation(), snapshot.name());
         }
     }
@@ -176,7 +176,7 @@ public sealed interface ControllerWork extends Work {
     record MarkLeft(String host, HostId hostId, String role) implements ControllerWork {
         @Override
         public String what() {
-            return host + " is no " + role;
+            return host + " no longer has the role " + role;
         }
     }
 
@@ -222,7 +222,7 @@ public sealed interface ControllerWork extends Work {
     record MayRestart(HostId host, boolean allowDowntime) implements ControllerWork {
         @Override
         public String what() {
-            return "the guard";
+            return "restart safety check";
         }
     }
 
@@ -236,7 +236,7 @@ public sealed interface ControllerWork extends Work {
     record MayUpgrade(HostId host, String role) implements ControllerWork {
         @Override
         public String what() {
-            return "the guard";
+            return "upgrade safety check";
         }
     }
 
@@ -256,7 +256,7 @@ public sealed interface ControllerWork extends Work {
 
         @Override
         public String what() {
-            return "the Pods of kube-system";
+            return "the kube-system Pods";
         }
     }
 
@@ -270,7 +270,7 @@ public sealed interface ControllerWork extends Work {
     record MayReboot(HostId host, boolean allowDowntime) implements ControllerWork {
         @Override
         public String what() {
-            return "the guard";
+            return "reboot safety check";
         }
     }
 
@@ -291,11 +291,11 @@ public sealed interface ControllerWork extends Work {
     record Pause(UpgradeStage after) implements ControllerWork {
 
         /** Whose wish it is. */
-        public static final String BY = "the file (upgrade.pauseAfter)";
+        public static final String BY = "upgrade.pauseAfter in the spec";
 
         @Override
         public String what() {
-            return "pause after " + after.inWords() + ", until somebody resumes the operation";
+            return "pause after " + after.inWords() + " until you resume the operation";
         }
     }
 
@@ -308,7 +308,7 @@ public sealed interface ControllerWork extends Work {
     record AwaitBoot(HostId host, String bootId, Duration deadline) implements ControllerWork {
         @Override
         public String what() {
-            return "its next boot";
+            return "the host's next boot";
         }
     }
 
@@ -321,7 +321,7 @@ public sealed interface ControllerWork extends Work {
     record MayLeave(String host, HostId hostId) implements ControllerWork {
         @Override
         public String what() {
-            return "the guard";
+            return "removal safety check";
         }
     }
 
@@ -338,7 +338,7 @@ public sealed interface ControllerWork extends Work {
                 case FREE -> "unassigned " + host;
                 case RETIRED -> "retired " + host;
                 case RETIRED_TO_WIPE ->
-                        "retired %s; should it come back, its worker role and K3s' data are removed there, and its volumes stay"
+                        "retired %s; if it reconnects, Davit removes its worker role and K3s data but keeps its volumes"
                                 .formatted(host);
             };
         }
@@ -379,7 +379,7 @@ public sealed interface ControllerWork extends Work {
 
         @Override
         public String what() {
-            return "the end of " + after.size() + " steps";
+            return "completion of " + after.size() + " earlier steps";
         }
     }
 }

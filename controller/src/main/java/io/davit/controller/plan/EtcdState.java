@@ -99,7 +99,8 @@ public sealed interface EtcdState {
         public Bootstrapped end(Change ended) {
             if (!change.equals(Optional.of(ended))) {
                 throw new IllegalStateException(
-                        "not begun, or ended already: %s".formatted(ended.what()));
+                        "the etcd membership change has not started or has already finished: %s"
+                                .formatted(ended.what()));
             }
             var next = new ArrayList<>(members);
             next.remove(ended.member());

@@ -87,10 +87,10 @@ final class EtcdUpgradeRules {
                 .ifPresent(placed ->
                         draft.block(
                                 Blocker.of(
-                                                "it has not restarted yet with etcd %s, which is in"
+                                                "etcd %s is installed on this host, but the member has not yet"
                                                                 .formatted(placed)
-                                                        + " place there",
-                                                "first write etcd.version: %s, and apply"
+                                                        + " restarted with it",
+                                                "first set etcd.version: %s in the spec and apply"
                                                         .formatted(placed))
                                         .at(member.name(), ROLE)));
     }
@@ -113,14 +113,14 @@ final class EtcdUpgradeRules {
                                         && it.goesBackTo(wanted));
         if (between.isPresent()) {
             return first(
-                    "etcd cannot go back to %s at once: %s runs %s"
+                    "cannot downgrade etcd to %s in one step: %s runs %s"
                             .formatted(wanted, member, newest),
                     between.get().toString());
         }
         return Blocker.of(
-                        "etcd cannot go back to %s: %s runs %s, and no member runs %s any more"
+                        "cannot downgrade etcd to %s: %s runs %s, and no member still runs %s"
                                 .formatted(wanted, member, newest, wanted),
-                        "write etcd.version: %s; with data from before, davit etcd restore SNAPSHOT --with-versions brings an older one back"
+                        "set etcd.version: %s in the spec; to roll back to an older version and its data, run `davit etcd restore SNAPSHOT --with-versions`"
                                 .formatted(newest))
                 .at("", ROLE);
     }
@@ -134,7 +134,7 @@ final class EtcdUpgradeRules {
         if (ground.filter(it -> it.isAbove(oldest)).isPresent()) {
             return ground.map(it ->
                     first(
-                            "from %s, which %s runs, etcd does not go safely to %d.%d: %s is the oldest that does"
+                            "etcd %s on %s cannot be upgraded safely to %d.%d; that upgrade requires at least %s"
                                     .formatted(
                                             oldest,
                                             member,
@@ -149,7 +149,7 @@ final class EtcdUpgradeRules {
         int next = oldest.minor() + 1;
         return Optional.of(
                 first(
-                        "etcd goes up one minor version at a time, and %s runs %s"
+                        "etcd must be upgraded one minor version at a time, and %s runs %s"
                                 .formatted(member, oldest),
                         EtcdGround.of(next)
                                 .map(it -> it.taken().toString())
@@ -157,7 +157,9 @@ final class EtcdUpgradeRules {
     }
 
     private static Blocker first(String cause, String version) {
-        return Blocker.of(cause, "first write etcd.version: %s, and apply".formatted(version))
+        return Blocker.of(
+                        cause,
+                        "first set etcd.version: %s in the spec and apply".formatted(version))
                 .at("", ROLE);
     }
 
@@ -172,7 +174,7 @@ final class EtcdUpgradeRules {
                 .forEach(host ->
                         draft.block(
                                 first(
-                                        "%s is to join etcd, and nobody joins while etcd gets another version"
+                                        "%s cannot join etcd while the etcd version is changing"
                                                 .formatted(host.name()),
                                         now.toString())));
     }
@@ -192,11 +194,13 @@ final class EtcdUpgradeRules {
             if (!member.here() || before && !serves) {
                 draft.block(
                         Blocker.of(
-                                        (member.here() ? "its member does not serve" : "it is away")
-                                                + ", and etcd gets another version only where all"
-                                                + " members serve",
+                                        (member.here()
+                                                        ? "the etcd member is unhealthy"
+                                                        : "the host is offline")
+                                                + "; changing the etcd version requires all members"
+                                                + " to be healthy",
                                         member.here()
-                                                ? "davit why %s tells more; apply with etcd.version: %s first, and it is started"
+                                                ? "run `davit why %s` for details; to start the member, apply with etcd.version: %s first"
                                                         .formatted(member.name(), newest)
                                                 : member.wayBack())
                                 .at(member.name(), ROLE));

@@ -39,12 +39,15 @@ final class HostChecks {
                 if (host.isEvicted()) {
                     draft.warn(
                             host.name()
-                                    + ": its machine was evicted, and still has what it knows: "
+                                    + ": the machine was evicted but still has the cluster's"
+                                    + " credentials; "
                                     + nextStep(host));
                 }
                 host.senseless()
                         .filter(_ -> host.observed().connected())
-                        .ifPresent(why -> draft.warn(host.name() + ": it counts as away: " + why));
+                        .ifPresent(why ->
+                                draft.warn(
+                                        host.name() + ": the host is treated as offline: " + why));
                 continue;
             }
             var facts = host.observed().observation().orElseThrow().facts();
@@ -73,20 +76,25 @@ final class HostChecks {
 
     private static String nextStep(BoundHost evicted) {
         return evicted.spec().pool().isPresent()
-                ? "davit hosts remove " + evicted.name()
-                : "take it out of the spec and apply";
+                ? "run `davit hosts remove " + evicted.name() + "`"
+                : "remove it from the spec and apply";
     }
 
     private static void clock(BoundHost host, PlanBuilder draft) {
         var offset = host.observed().clockOffset().abs();
         String text =
-                "its clock is off by "
+                "the host's clock is off by "
                         + offset.toMillis() / 1000
                         + "."
                         + offset.toMillis() % 1000 / 100
                         + " s";
         if (offset.compareTo(HostNeeds.CLOCK_LIMIT) > 0) {
-            block(draft, host, "host", text, "set the clock; run a time service on all hosts");
+            block(
+                    draft,
+                    host,
+                    "host",
+                    text,
+                    "set the clock, and run a time service (NTP) on all hosts");
         } else if (offset.compareTo(HostNeeds.CLOCK_WARNING) > 0) {
             draft.warn(host.name() + ": " + text);
         }
@@ -101,7 +109,7 @@ final class HostChecks {
                     host,
                     "host",
                     why,
-                    "upgrade the controller first, then davit agents upgrade");
+                    "upgrade the controller first, then run `davit agents upgrade`");
         }
     }
 
@@ -112,7 +120,7 @@ final class HostChecks {
                     host,
                     role.text(),
                     "unsupported OS " + facts.osId() + " " + facts.osVersion(),
-                    "supported: " + HostNeeds.SYSTEMS_TEXT);
+                    "use a supported OS: " + HostNeeds.SYSTEMS_TEXT);
         }
     }
 
@@ -138,7 +146,7 @@ final class HostChecks {
     private static String freePort(PlanContext context, BoundHost host, String otherwise) {
         var lost = Optional.ofNullable(context.losing().get(host.name()));
         return lost.map(it ->
-                        "if that is its role %s, take the role away and apply, then give it the other one; else %s"
+                        "if the host's current role %s uses the port, remove that role and apply, then add the new role; otherwise %s"
                                 .formatted(
                                         String.join(
                                                 ", ",
@@ -180,11 +188,11 @@ final class HostChecks {
                     draft,
                     host,
                     Role.LOAD_BALANCER.text(),
-                    "port in use: port " + port + " is taken by another program",
+                    "port in use: another program is listening on port " + port,
                     freePort(
                             context,
                             host,
-                            "stop that program (ss -ltnp tells it), or take another"
+                            "stop that program (find it with `ss -ltnp`), or choose a different"
                                     + " loadBalancer.port"));
         }
     }
@@ -197,7 +205,7 @@ final class HostChecks {
             var other = machine.isEmpty() ? null : seen.putIfAbsent(machine, host.name());
             if (other != null) {
                 draft.warn(
-                        "%s has the same machine-id as %s: a cloned machine?"
+                        "%s has the same machine-id as %s; one may be a clone of the other"
                                 .formatted(host.name(), other));
             }
         }
@@ -263,14 +271,14 @@ final class HostChecks {
                         draft,
                         host,
                         role,
-                        "disk: "
+                        "not enough disk space: "
                                 + fs.freeBytes() / MEBI
-                                + " MiB are free below "
+                                + " MiB free in "
                                 + fs.directory()
                                 + ", "
                                 + wanted.bytes() / MEBI
-                                + " MiB are needed",
-                        "make room, or mount a larger disk at " + wanted.directory());
+                                + " MiB required",
+                        "free up disk space, or mount a larger disk at " + wanted.directory());
                 return;
             }
         }

@@ -33,7 +33,8 @@ final class K3sUpgradeRules {
     /** How many minor versions a kubelet may be older than an API server. */
     private static final int OLDEST_KUBELET = 3;
 
-    private static final String ONLY_WHERE = "it is away, and k3s gets another version only where ";
+    private static final String ONLY_WHERE =
+            "the host is offline; changing the K3s version requires ";
 
     private final PlanContext context;
     private final PlanBuilder draft;
@@ -99,12 +100,12 @@ final class K3sUpgradeRules {
         if (held.minor() + OLDEST_KUBELET < wanted.minor()) {
             draft.block(
                     Blocker.of(
-                            "workers cannot stay at %s, more than three minor versions older than %s"
+                            "workers cannot stay at %s, which is more than three minor versions older than %s"
                                     .formatted(held, wanted),
-                            "write a newer upgrade.holdWorkersAt, or take it out"));
+                            "set upgrade.holdWorkersAt to a newer version, or remove the field"));
         } else if (context.spec().holdsWorkers()) {
             draft.warn(
-                    "workers are held at %s, until upgrade.holdWorkersAt leaves the file"
+                    "workers stay at %s until you remove upgrade.holdWorkersAt from the spec"
                             .formatted(held));
         }
     }
@@ -122,9 +123,9 @@ final class K3sUpgradeRules {
 
     private Blocker back(K3sVersion newest, String server) {
         return Blocker.of(
-                "k3s cannot go back to %s: %s has run %s, and what that has written to etcd the older one may not know"
+                "cannot downgrade K3s to %s: %s has run %s, and the older version may not be able to read the data that it wrote to etcd"
                         .formatted(wanted, server, newest),
-                "write k3s.version: %s; with data from before, davit etcd restore SNAPSHOT --with-versions brings an older one back"
+                "set k3s.version: %s in the spec; to roll back to an older version and its data, run `davit etcd restore SNAPSHOT --with-versions`"
                         .formatted(newest));
     }
 
@@ -134,14 +135,14 @@ final class K3sUpgradeRules {
                         .mapToObj(minor -> new K3sMinor(wanted.major(), minor).toString())
                         .toList();
         return Blocker.of(
-                "k3s goes up one minor version at a time: between %s, which %s runs, and %s there %s %s"
+                "K3s must be upgraded one minor version at a time: between %s (running on %s) and %s there %s %s"
                         .formatted(
                                 oldest,
                                 server,
                                 wanted,
                                 between.size() == 1 ? "is" : "are",
                                 String.join(", ", between)),
-                "first write k3s.version: %s.x+k3s1, the newest that davit versions lists, and apply"
+                "first set k3s.version: %s.x+k3s1 in the spec, using the newest patch that `davit versions` lists, and apply"
                         .formatted(between.getFirst()));
     }
 
@@ -160,24 +161,26 @@ final class K3sUpgradeRules {
         if (kubelet.minor() + OLDEST_KUBELET < wanted.minor()) {
             draft.block(
                     Blocker.of(
-                                    "its kubelet is of %s, more than three minor versions older than %s"
+                                    "the node's kubelet is %s, which is more than three minor versions older than %s"
                                             .formatted(kubelet, wanted),
-                                    "bring it to the version that the servers run first, or take it"
-                                            + " out of the cluster")
+                                    "upgrade the node to the servers' current version first, or"
+                                            + " remove it from the cluster")
                             .at(node));
         } else if (!upgraded && kubelet.minor() > wanted.minor()) {
             draft.block(
                     Blocker.of(
-                                    "its kubelet is of %s, newer than the API servers will be"
+                                    "the node's kubelet is %s, which would be newer than the API servers"
                                             .formatted(kubelet),
-                                    "take the node out of the cluster: kubectl delete node " + node)
+                                    "remove the node from the cluster with `kubectl delete node "
+                                            + node
+                                            + "`")
                             .at(node));
         }
     }
 
     /** One that comes back would have an API server that is older than kubelets. */
     private void awayServers() {
-        context.missed(Role.CONTROL_PLANE, ONLY_WHERE + "all servers are here")
+        context.missed(Role.CONTROL_PLANE, ONLY_WHERE + "all servers to be online")
                 .forEach(draft::block);
     }
 
@@ -193,24 +196,25 @@ final class K3sUpgradeRules {
 
     private static Blocker leavesTooOld(BoundHost host, K3sVersion its, K3sVersion newest) {
         return Blocker.of(
-                        "it leaves and runs %s, which no newer kubelet may talk to".formatted(its),
+                        "this server is being removed and runs %s, and a newer kubelet must not connect to it"
+                                .formatted(its),
                         its.minor() == newest.minor()
-                                ? "first take it out with k3s.version: %s, and apply"
+                                ? "first apply with k3s.version: %s to remove this server, then upgrade"
                                         .formatted(newest)
-                                : "put this one back into the spec until the upgrade is through")
+                                : "put this host back into the spec until the upgrade has finished")
                 .at(host.name(), Role.CONTROL_PLANE.text());
     }
 
     /** Later it is the upgrade's own work that is not finished. */
     private void wellBefore(K3sVersion ofServers) {
-        context.missed(Role.ETCD, ONLY_WHERE + "all members of etcd are here")
+        context.missed(Role.ETCD, ONLY_WHERE + "all etcd members to be online")
                 .forEach(draft::block);
         if (context.nodes().isEmpty()) {
             draft.block(
                     Blocker.of(
-                            "no control-plane host tells how the nodes do, and k3s gets another"
-                                    + " version only in a cluster that is well",
-                            "repair the control plane first (davit status): apply with k3s.version: %s first"
+                            "no control-plane host reports the status of the nodes; changing the"
+                                    + " K3s version requires a healthy cluster",
+                            "repair the control plane first (see `davit status`); apply with k3s.version: %s before you upgrade"
                                     .formatted(ofServers)));
             return;
         }
@@ -227,34 +231,34 @@ final class K3sUpgradeRules {
                         .collect(Collectors.joining(", "));
         if (!cordoned.isEmpty()) {
             draft.warn(
-                    "cordoned by somebody, upgraded with the others, and cordoned afterwards: "
+                    "these nodes are already cordoned; they are upgraded too and stay cordoned: "
                             + cordoned);
         }
     }
 
     private static Blocker notWell(BoundHost host, String why, K3sVersion ofServers) {
         return Blocker.of(
-                        why + ", and k3s gets another version only in a cluster that is well",
-                        "davit why %s tells more; apply with k3s.version: %s first, and it is started; or take it out: %s"
+                        why + "; changing the K3s version requires a healthy cluster",
+                        "run `davit why %s` for details; to start K3s on the host, apply with k3s.version: %s first; or remove the host: %s"
                                 .formatted(host.name(), ofServers, wayOut(host)))
                 .at(host.name());
     }
 
     private static String wayOut(BoundHost host) {
         return host.spec().pool().isPresent()
-                ? "davit hosts remove " + host.name()
-                : "of the file, and apply";
+                ? "run `davit hosts remove " + host.name() + "`"
+                : "delete it from the spec and apply";
     }
 
     private Optional<String> whyNotWell(BoundHost host) {
         if (host.k3s().filter(UnitState::running).isEmpty()) {
-            return Optional.of("k3s does not run there");
+            return Optional.of("K3s is not running on the host");
         }
         boolean none = context.spec().network().cni().equals("none");
         var fine = none ? List.of("True", "False", "") : List.of("True", "");
         return context.node(host.name())
-                .map(node -> fine.contains(node.ready()) ? "" : "its node is not Ready")
-                .or(() -> Optional.of("it has no node"))
+                .map(node -> fine.contains(node.ready()) ? "" : "the node is not Ready")
+                .or(() -> Optional.of("the host has no Node object"))
                 .filter(why -> !why.isEmpty());
     }
 
@@ -275,7 +279,7 @@ final class K3sUpgradeRules {
                         .forEach(host ->
                                 draft.block(
                                         Blocker.of(
-                                                        "%s still runs %s, which no newer kubelet may join"
+                                                        "server %s still runs %s, so a node with a newer kubelet cannot join"
                                                                 .formatted(
                                                                         server.name(),
                                                                         running.k3s(server)
@@ -283,7 +287,8 @@ final class K3sUpgradeRules {
                                                                                         Object
                                                                                                 ::toString)
                                                                                 .orElse("")),
-                                                        "finish the upgrade first: davit apply")
+                                                        "finish the upgrade first with `davit"
+                                                                + " apply`")
                                                 .at(host.name()))));
     }
 }

@@ -25,30 +25,32 @@ final class KubeletChecks {
                     draft,
                     host,
                     role(host),
-                    "it has cgroup v1, which the kubelet of %s refuses".formatted(version),
-                    "boot it with cgroup v2, or add k3s.agent.kubelet-arg:"
-                            + " [\"fail-cgroupv1=false\"]");
+                    "the host uses cgroup v1, which the kubelet of %s does not support"
+                            .formatted(version),
+                    "boot the host with cgroup v2, or add k3s.agent.kubelet-arg:"
+                            + " [\"fail-cgroupv1=false\"] to the spec");
         }
         if (!facts.kernelDefaults().isEmpty() && protectsKernelDefaults(context, host)) {
             HostChecks.block(
                     draft,
                     host,
                     role(host),
-                    "with protect-kernel-defaults the kubelet ends, since the kernel has not "
+                    "with protect-kernel-defaults, the kubelet does not start without these kernel"
+                            + " settings: "
                             + String.join(", ", facts.kernelDefaults()),
-                    "write these, a line each, into /etc/sysctl.d/90-kubelet.conf there, then:"
-                            + " sysctl --system");
+                    "add the settings to /etc/sysctl.d/90-kubelet.conf on the host, one per line,"
+                            + " then run `sysctl --system`");
         }
         if (host.has(Role.CONTROL_PLANE)
                 && (facts.cpus() < HostNeeds.SERVER_CPUS
                         || facts.memoryBytes() < HostNeeds.SERVER_MEMORY_BYTES)) {
             draft.warn(
                     host.name()
-                            + ": "
+                            + ": the host has "
                             + facts.cpus()
                             + " CPUs and "
                             + facts.memoryBytes() / (1L << 20)
-                            + " MiB are less than the 2 CPUs and 2 GiB that K3s wants for a"
+                            + " MiB of memory; K3s recommends at least 2 CPUs and 2 GiB for a"
                             + " server");
         }
         if (!facts.hasDefaultRoute()) {
@@ -74,7 +76,7 @@ final class KubeletChecks {
                 .filter(first -> !first.address().equals(host.address()))
                 .ifPresent(first ->
                         draft.warn(
-                                "%s: flannel takes %s, the first address of %s, and Pods of other nodes are reached there: put %s first in the host's network configuration, or write the first one into the spec"
+                                "%s: flannel uses %s, the first address of %s, for Pod traffic between nodes; list %s first in the host's network configuration, or use the first address in the spec"
                                         .formatted(
                                                 host.name(),
                                                 first.address(),
@@ -99,13 +101,13 @@ final class KubeletChecks {
                     draft,
                     host,
                     role,
-                    "it has no default route, without which it does not reach the addresses of"
-                            + " services",
-                    "a route that leads nowhere will do: ip route add default dev INTERFACE metric"
-                            + " 1000; docs/air-gap.md has it for every boot");
+                    "the host has no default route, so it cannot reach Service IP addresses",
+                    "add a default route, even one without a gateway: `ip route add default dev"
+                            + " INTERFACE metric 1000`; docs/air-gap.md shows how to make it"
+                            + " permanent");
         } else {
             draft.warn(
-                    "%s: no default route; K3s wants one when it starts, if only to nowhere (docs/air-gap.md)"
+                    "%s: the host has no default route; K3s needs one to start, even one without a gateway (see docs/air-gap.md)"
                             .formatted(host.name()));
         }
     }

@@ -47,11 +47,12 @@ final class LostRoles {
             if (!lost.here()) {
                 draft.block(
                         Blocker.of(
-                                        "it is away, and cannot lose the role "
+                                        "the host is offline, so Davit cannot remove its role "
                                                 + String.join(", ", roles),
-                                        "bring it back, or give it the role again; if it never"
-                                                + " comes back, take it out of the spec, and give"
-                                                + " it up with --unreachable "
+                                        "bring the host back online, or restore the role in the"
+                                            + " spec; if the host is permanently lost, remove it"
+                                            + " from the spec and force-remove it with"
+                                            + " --unreachable "
                                                 + lost.name())
                                 .at(lost.name()));
             } else if (context.isNodeToGo(lost) && Removals.hasK3s(lost)) {

@@ -52,13 +52,16 @@ public final class NodeTurn {
     public void drainForReboot() {
         drain(
                 context.upgrade().drain().map(DrainSettings::beforeReboot),
-                new Reason(Why.ORDER, "a reboot ends its Pods"),
+                new Reason(Why.ORDER, "a reboot stops the node's Pods"),
                 List.of());
     }
 
     /** How {@link #drainForReboot} ends, for people: what follows "is drained first". */
     public static String ruleForReboot(PlanContext context) {
-        return rule(context, context.upgrade().drain().map(DrainSettings::beforeReboot), "it");
+        return rule(
+                context,
+                context.upgrade().drain().map(DrainSettings::beforeReboot),
+                "the operation");
     }
 
     /**
@@ -68,17 +71,17 @@ public final class NodeTurn {
      */
     static String rule(PlanContext context, Optional<DrainSettings> settings, String stopped) {
         if (context.approval().forceDrain()) {
-            return ", by force";
+            return "; Pods that cannot be evicted are deleted (--force-drain)";
         }
-        return "; Pods that have not left after %s %s"
+        return "; if Pods remain after %s, %s"
                 .formatted(
                         DurationText.inWords(
                                 settings.map(DrainSettings::timeout).orElse(Deadlines.DRAIN)),
                         switch (settings.map(DrainSettings::onBlocked)
                                 .orElse(DrainSettings.OnBlocked.STOP)) {
-                            case STOP -> "stop " + stopped;
-                            case SKIP -> "stay, and run on";
-                            case FORCE -> "are deleted";
+                            case STOP -> stopped + " stops";
+                            case SKIP -> "they stay on the node";
+                            case FORCE -> "they are deleted";
                         });
     }
 
@@ -139,7 +142,7 @@ public final class NodeTurn {
         if (server.isEmpty()) {
             return Optional.empty();
         }
-        var reason = new Reason(Why.ORDER, "it has had its turn");
+        var reason = new Reason(Why.ORDER, "work on the node has finished");
         String turn = host.name() + "/node/turn";
         draft.add(Step.of(turn, new AwaitTurn(well), reason, Deadlines.CONTROLLER));
         var uncordon =

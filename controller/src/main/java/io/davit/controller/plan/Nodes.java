@@ -18,7 +18,7 @@ final class Nodes {
 
     /** What every drain destroys. */
     static final String DRAIN_LOSS =
-            "the data in its Pods' emptyDir and generic ephemeral volumes is lost";
+            "data in the Pods' emptyDir and generic ephemeral volumes is lost";
 
     private static final String ROLE = Role.CONTROL_PLANE.text();
 
@@ -63,7 +63,7 @@ final class Nodes {
                     && context.isCordonedByUs(host)
                     && !draft.has(host.name() + "/node/uncordon")) {
                 var by = Map.of("by", context.spec().name());
-                var reason = new Reason(Why.DIFFERS, "it stays in the cluster");
+                var reason = new Reason(Why.DIFFERS, "the node stays in the cluster");
                 server().ifPresent(server ->
                         draft.add(action(host, server, "uncordon", by, reason, List.of())));
             }
@@ -169,9 +169,10 @@ final class Nodes {
                                 new Reason(
                                         Why.LEFT_SPEC,
                                         isSilent(host, node.get())
-                                                ? "its Pods move; k3s does not run there, so nobody"
-                                                        + " waits for their end"
-                                                : "its Pods move"),
+                                                ? "Pods move to other nodes; K3s is not running on"
+                                                      + " the host, so the drain does not wait for"
+                                                      + " them to stop"
+                                                : "Pods move to other nodes"),
                                 after)
                         .within(Deadlines.DRAIN)
                         .withDowntime(DRAIN_LOSS));
@@ -196,7 +197,7 @@ final class Nodes {
                                                 server,
                                                 "delete",
                                                 Map.of(),
-                                                new Reason(why, "node uid " + node.get().uid()),
+                                                new Reason(why, "node UID " + node.get().uid()),
                                                 after)
                                         .within(Deadlines.DRAIN)
                                         .with(Effect.DESTROY)));
@@ -221,9 +222,9 @@ final class Nodes {
                 }
                 draft.block(
                         Blocker.of(
-                                        "cannot start it in the place of another machine: no"
-                                                + " control-plane host can say which node that was",
-                                        "repair the control plane first (davit status)")
+                                        "cannot start the replacement machine: no control-plane"
+                                                + " host can identify the old machine's node",
+                                        "repair the control plane first (see `davit status`)")
                                 .at(host.name()));
             }
             delete(host, Why.REPLACED, List.of());

@@ -54,8 +54,8 @@ final class OlderAgents {
                                         "cannot remove K3s: the host's agent is too old to keep"
                                                 + " local volumes, and would erase all of"
                                                 + " /var/lib/rancher",
-                                        "run davit agents upgrade first, or accept the loss with"
-                                                + " --erase-volumes")
+                                        "run `davit agents upgrade` first, or accept the data loss"
+                                                + " with --erase-volumes")
                                 .at(name));
             }
         });
@@ -88,7 +88,7 @@ final class OlderAgents {
                     Blocker.of(
                                     "cannot find the host's node: the agents of the control-plane hosts list only the first %d nodes"
                                             .formatted(NodeState.UNPAGED_LIMIT),
-                                    "run davit agents upgrade first")
+                                    "run `davit agents upgrade` first")
                             .at(name));
         }
     }

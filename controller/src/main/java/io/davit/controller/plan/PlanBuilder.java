@@ -34,14 +34,15 @@ public final class PlanBuilder {
      */
     public void add(Step step) {
         if (!ids.add(step.id())) {
-            throw new IllegalStateException("step " + step.id() + " is drafted twice");
+            throw new IllegalStateException("step " + step.id() + " is in the plan twice");
         }
         var before = new ArrayList<>(step.dependsOn());
         if (step.work() instanceof ControllerWork.AwaitTurn turn) {
             before.addAll(turn.after());
         }
         if (!ids.containsAll(before)) {
-            throw new IllegalStateException("step " + step.id() + " comes before one of " + before);
+            throw new IllegalStateException(
+                    "step " + step.id() + " is planned before one of its dependencies " + before);
         }
         steps.add(step);
     }
@@ -68,7 +69,7 @@ public final class PlanBuilder {
     /** What somebody added to a service of ours on a host. */
     public void added(Blocker addition) {
         additions.add(addition);
-        warn("%s: %s: %s".formatted(addition.host(), addition.cause(), addition.remedy()));
+        warn("%s: %s; %s".formatted(addition.host(), addition.cause(), addition.remedy()));
     }
 
     public void warn(String warning) {

@@ -179,12 +179,12 @@ public final class Planner {
                 .ifPresent(address ->
                         draft.block(
                                 Blocker.of(
-                                        "virtual IP %s is taken: a machine answers there that is no"
+                                        "virtual IP %s is already in use by a machine that is not a"
                                                         .formatted(address)
                                                 + " load balancer of this cluster",
-                                        "give endpoint.virtualIp a free address; `ip neigh show %s` on a"
+                                        "set endpoint.virtualIp to an unused address; to identify the machine, run `ip neigh show %s` on a"
                                                         .formatted(address)
-                                                + " load balancer tells who has this one")));
+                                                + " load balancer")));
     }
 
     /** Where only some workers may be touched. */
@@ -237,7 +237,9 @@ public final class Planner {
                         Step.of(
                                         reachStep(host.name()),
                                         new AwaitHealthy(probes, Duration.ZERO),
-                                        new Reason(Why.NOT_READY, "reaches its peers"),
+                                        new Reason(
+                                                Why.NOT_READY,
+                                                "the host must be able to reach its peers"),
                                         Deadlines.REACH)
                                 .on(host, "host"));
             }

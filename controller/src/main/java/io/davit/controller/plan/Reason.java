@@ -21,17 +21,17 @@ public record Reason(Why why, String note) {
 
     /** The closed list of causes. */
     public enum Why {
-        ABSENT("not there"),
-        DIFFERS("differs from what is wanted"),
-        INPUTS_CHANGED("was started with other inputs"),
-        NOT_RUNNING("does not run"),
-        CERTIFICATE_ENDS("certificate ends soon"),
-        NOT_READY("is not ready yet"),
-        ORDER("keeps the order of bring-up"),
-        LEFT_SPEC("is in the spec no more"),
-        REPLACED("was that of the machine before"),
-        GIVEN_UP("must not be known to who was given up"),
-        ASKED("was asked for");
+        ABSENT("missing"),
+        DIFFERS("differs from the spec"),
+        INPUTS_CHANGED("changed since the service started"),
+        NOT_RUNNING("not running"),
+        CERTIFICATE_ENDS("certificate expires soon"),
+        NOT_READY("not ready yet"),
+        ORDER("required by the order of steps"),
+        LEFT_SPEC("removed from the spec"),
+        REPLACED("left over from the replaced machine"),
+        GIVEN_UP("known to a force-removed host"),
+        ASKED("requested");
 
         private final String text;
 
@@ -46,6 +46,10 @@ public record Reason(Why why, String note) {
 
     @Override
     public String toString() {
-        return note.isEmpty() ? why.text() : why.text() + ": " + note;
+        if (note.isEmpty()) {
+            return why.text();
+        }
+        // The note of an ordering step is a complete reason.
+        return why == Why.ORDER ? note : why.text() + ": " + note;
     }
 }

@@ -37,12 +37,12 @@ import java.util.Optional;
 public final class Removals {
 
     private static final String WIPED =
-            ": it is never bound again. If its agent reconnects, Davit removes the worker role and"
-                    + " K3s' own data there without asking again. Local volumes stay on its disk.";
+            " and cannot rejoin a cluster. If its agent reconnects, Davit removes the worker role"
+                + " and the K3s data from it without asking again. Local volumes stay on its disk.";
 
     private static final String LEFT =
-            ": it is never bound again, and hears nothing more. What runs there runs on until the"
-                    + " machine is off.";
+            " and cannot rejoin a cluster. The controller no longer manages it, so its services"
+                    + " keep running until you power it off.";
 
     private final PlanContext context;
     private final PlanBuilder draft;
@@ -117,15 +117,21 @@ public final class Removals {
         if (context.spec().host(name).isPresent()) {
             draft.block(
                     Blocker.of(
-                                    "it was given up as unreachable, but no host of this name is to"
-                                            + " be removed",
-                                    "leave --unreachable out, or take the host out of the spec")
+                                    "--unreachable names this host, but the plan does not remove a"
+                                            + " host with this name",
+                                    "omit --unreachable, or remove the host from the spec")
                             .at(name));
         } else if (!context.leaving().containsKey(name)) {
             // an operation that gave it up finds it so when it plans for the last time
-            draft.warn(name + ": it was given up as unreachable; no host of this name is there");
+            draft.warn(
+                    name
+                            + ": --unreachable names this host, but the cluster has no host with"
+                            + " this name");
         } else if (context.leaving().get(name) instanceof BoundHost host && host.here()) {
-            draft.warn(name + ": it is here and is removed as usual; --unreachable is not needed");
+            draft.warn(
+                    name
+                            + ": the host is online and is removed normally; --unreachable is not"
+                            + " needed");
         }
     }
 
@@ -158,12 +164,12 @@ public final class Removals {
             return servers.getFirst()
                     .missed(
                             Role.CONTROL_PLANE,
-                            "it is away, and without a server the node of %s cannot go"
+                            "the host is offline, and deleting the node of %s requires a running server"
                                     .formatted(host.name()));
         }
         return Blocker.of(
-                        "cannot remove it now: no control-plane host that stays can say which node"
-                                + " it is",
+                        "cannot remove the host now: no remaining control-plane host can identify"
+                                + " its node",
                         remedyWithoutServer(host))
                 .at(host.name());
     }
@@ -180,11 +186,11 @@ public final class Removals {
         if (context.isServerComing() || memberStarts) {
             return "";
         }
-        return "repair the control plane first (davit status): "
+        return "repair the control plane first (see `davit status`): "
                 + (context.hosts().containsKey(host.name())
-                        ? "give it its roles again, apply, and take them away then"
-                        : "put this host back into the spec, apply, and take it out again")
-                + "; if it is healthy, run davit agents upgrade";
+                        ? "restore this host's roles in the spec and apply, then remove them again"
+                        : "put this host back into the spec and apply, then remove it again")
+                + "; if the control plane is healthy, run `davit agents upgrade`";
     }
 
     /** Load balancers that nobody reaches bring clients to the servers that they know. */
@@ -198,7 +204,7 @@ public final class Removals {
                         .getFirst()
                         .missed(
                                 Role.LOAD_BALANCER,
-                                "it is away, and would go on bringing clients to %s, which cannot go now"
+                                "the load balancer is offline and would keep sending clients to %s, which therefore cannot be removed now"
                                         .formatted(server.name())));
     }
 
@@ -207,15 +213,16 @@ public final class Removals {
         if (!givenUp) {
             block(
                     host,
-                    "it is away, so nothing can be removed from it",
-                    "bring it back; or, if it never comes back, give it up with --unreachable "
+                    "the host is offline, so Davit cannot uninstall anything from it",
+                    "bring the host back online; if it is permanently lost, force-remove it with"
+                            + " --unreachable "
                             + host.name());
             return;
         }
         boolean wiped = host.spec().isOnlyWorker() && !host.isEvicted();
         draft.warn(
                 host.name()
-                        + ": it is given up unreached. "
+                        + ": the host is offline and is force-removed. "
                         + whatItHad(host)
                         + " The host is retired"
                         + afterwards(!wiped));
@@ -225,31 +232,31 @@ public final class Removals {
         var had = new ArrayList<String>();
         if (host.isNode()) {
             had.add(
-                    "Its Pods are started elsewhere while they may still run there: make sure that"
-                            + " the machine is off.");
+                    "Its Pods start on other nodes but may still be running on it: make sure that"
+                            + " the machine is powered off.");
         }
         if (host.has(Role.ETCD) && !host.has(Role.CONTROL_PLANE)) {
             had.add(
-                    "Etcd's authorities, which it knows, are rotated: every etcd member and"
-                        + " control-plane host restarts. All that the cluster's API held is on its"
-                        + " disk: make sure that the machine is off.");
+                    "The etcd CAs, which the host knows, are rotated: every etcd member and"
+                        + " control-plane host restarts. Its disk contains all Kubernetes API data:"
+                        + " make sure that the machine is powered off.");
         }
         if (host.has(Role.CONTROL_PLANE)) {
             had.add(
-                    "The tokens and etcd's authorities, which it knows, are rotated: every etcd"
-                        + " member, control-plane host and worker restarts. It also has the keys of"
-                        + " k3s' own authorities, which cannot be changed yet: by them anybody can"
-                        + " be an admin of this cluster.");
+                    "The tokens and etcd CAs, which the host knows, are rotated: every etcd member,"
+                        + " control-plane host and worker restarts. The host also has the keys of"
+                        + " the K3s CAs, which this step cannot rotate: anyone with these keys can"
+                        + " become an admin of this cluster.");
         } else if (host.has(Role.WORKER)) {
             had.add(
-                    "The agent token, which it knows, is rotated: every control-plane host and"
-                            + " worker restarts k3s for it. Its kubelet's certificate stays valid"
-                            + " until it ends.");
+                    "The agent token, which the host knows, is rotated: K3s restarts on every"
+                            + " control-plane host and worker. The host's kubelet certificate stays"
+                            + " valid until it expires.");
         }
         if (host.has(Role.LOAD_BALANCER)) {
             had.add(
-                    "As long as it runs it may answer for the endpoint's address: make sure that"
-                            + " the machine is off.");
+                    "While it runs, it may still answer on the endpoint address: make sure that the"
+                            + " machine is powered off.");
         }
         return String.join(" ", had);
     }
@@ -269,8 +276,8 @@ public final class Removals {
         if (!stays) {
             block(
                     leaving.getFirst(),
-                    "no load balancer stays that is up and could take the virtual IP over",
-                    "add the new load balancers and apply; then take the old ones out");
+                    "no remaining load balancer is running to take over the virtual IP",
+                    "add the new load balancers and apply, then remove the old ones");
         }
     }
 
@@ -284,7 +291,10 @@ public final class Removals {
     }
 
     private void block(BoundHost host, String cause, String remedy) {
-        String what = context.hosts().containsKey(host.name()) ? "take its role away" : "remove it";
+        String what =
+                context.hosts().containsKey(host.name())
+                        ? "remove the host's role"
+                        : "remove the host";
         draft.block(Blocker.of("cannot %s: %s".formatted(what, cause), remedy).at(host.name()));
     }
 
@@ -308,7 +318,9 @@ public final class Removals {
                         Step.of(
                                         guardStep(host.name()),
                                         new MayLeave(host.name(), host.id()),
-                                        new Reason(Why.ORDER, "a server that stays is ready"),
+                                        new Reason(
+                                                Why.ORDER,
+                                                "one of the remaining servers must be ready"),
                                         Deadlines.CONTROLLER)
                                 .about(host.name(), Role.CONTROL_PLANE.text())
                                 .after(whatComes()));

@@ -33,8 +33,9 @@ final class Replacements {
                 .filter(name -> input.spec().cluster().host(name).isEmpty())
                 .map(name ->
                         Blocker.of(
-                                        "cannot replace it: the spec has no host of this name",
-                                        "check the name, or leave --replace out")
+                                        "cannot replace the host: the spec has no host with this"
+                                                + " name",
+                                        "check the name, or omit --replace")
                                 .at(name))
                 .forEach(draft::block);
     }
@@ -43,26 +44,29 @@ final class Replacements {
     static Optional<Blocker> against(PlanInput input, HostSpec spec) {
         var old = input.bindings().host(spec.name()).flatMap(input.observed()::host);
         if (old.isEmpty()) {
-            return blocker(spec, "no machine was bound to it yet", "leave --replace out");
+            return blocker(spec, "no machine has been bound to this name yet", "omit --replace");
         }
         if (old.get().connected()) {
             return blocker(
                     spec,
-                    "its machine (%s) is connected, from %s"
+                    "its current machine (%s) is still connected from %s"
                             .formatted(old.get().hostId(), old.get().peerAddress()),
-                    "leave --replace out; or switch that machine off first");
+                    "omit --replace, or power off that machine first");
         }
         if (spec.pool().isPresent()) {
             return blocker(
                     spec,
                     "it is a member of pool " + spec.pool().get(),
-                    "remove it by name; a new machine joins the pool under its own");
+                    "remove the host by name instead; a new machine joins the pool under its own"
+                            + " name");
         }
         if (!input.approval().onlyHosts().isEmpty() && !isSilent(input, spec)) {
             return blocker(
                     spec,
-                    "only its agent is known to be away: no server says that its kubelet is silent",
-                    "start davit-agent there: journalctl -u davit-agent says why it ended");
+                    "its agent is offline, but no server reports that its kubelet has stopped"
+                            + " responding",
+                    "start davit-agent on the host; `journalctl -u davit-agent` shows why it"
+                            + " stopped");
         }
         if (old.get().enrolment().retired()
                 && (spec.isNode() || spec.has(Role.ETCD))
@@ -71,8 +75,8 @@ final class Replacements {
                 && !rotates(input, spec)) {
             return blocker(
                     spec,
-                    "its machine was evicted, and still knows " + known(spec),
-                    "add --rotate-credentials, for which " + restarting(spec));
+                    "its machine was evicted and still has " + known(spec),
+                    "add --rotate-credentials (" + restarting(spec) + ")");
         }
         return Optional.empty();
     }
@@ -112,7 +116,7 @@ final class Replacements {
     }
 
     private static Optional<Blocker> blocker(HostSpec spec, String cause, String remedy) {
-        return Optional.of(Blocker.of("cannot replace it: " + cause, remedy).at(spec.name()));
+        return Optional.of(Blocker.of("cannot replace the host: " + cause, remedy).at(spec.name()));
     }
 
     /** Says who goes, and what that machine knew. */
@@ -128,7 +132,7 @@ final class Replacements {
                         true));
         boolean evicted = input.observed().host(old).orElseThrow().enrolment().retired();
         draft.warn(
-                "%s: machine %s takes the place of %s. %sThe old one is retired%s"
+                "%s: machine %s replaces machine %s. %sThe old machine is retired%s"
                         .formatted(
                                 spec.name(),
                                 next.hostId(),
@@ -138,52 +142,54 @@ final class Replacements {
     }
 
     private static String known(HostSpec spec) {
-        String ofApi = spec.has(Role.ETCD) ? "all that the cluster's API held, " : "";
+        String ofApi = spec.has(Role.ETCD) ? "all Kubernetes API data" : "";
         if (spec.has(Role.CONTROL_PLANE)) {
-            return ofApi + "the cluster's tokens and has a certificate for etcd";
+            return ofApi
+                    + (ofApi.isEmpty() ? "" : ofApi + ", ")
+                    + "the cluster's tokens and an etcd certificate";
         }
         return spec.has(Role.ETCD)
                 ? ofApi
-                        + (spec.has(Role.WORKER) ? "the agent token " : "")
-                        + "and has certificates for etcd"
+                        + (spec.has(Role.WORKER) ? ", the agent token" : "")
+                        + " and etcd certificates"
                 : "the agent token";
     }
 
     private static String restarting(HostSpec spec) {
         return spec.has(Role.CONTROL_PLANE) || spec.has(Role.ETCD)
                 ? "every etcd member, server and worker restarts"
-                : "every server and worker restarts k3s";
+                : "K3s restarts on every server and worker";
     }
 
     /** How what the old machine knows becomes useless. */
     private static String closing(PlanInput input, HostSpec spec, boolean evicted) {
         if (rotates(input, spec)) {
-            return "the cluster's credentials change now";
+            return "this operation rotates the cluster's credentials";
         }
         String how = input.approval().restore().isPresent() ? "afterwards apply with" : "add";
         return (evicted
-                        ? "the next apply changes the cluster's credentials"
+                        ? "the next apply rotates the cluster's credentials"
                         : how + " --rotate-credentials")
-                + ", for which "
-                + restarting(spec);
+                + " ("
+                + restarting(spec)
+                + ")";
     }
 
     private static String leftOpen(HostSpec spec, String closing) {
         if (!spec.isNode() && !spec.has(Role.ETCD)) {
-            return "Make sure that the old machine is off: it may answer for the endpoint's"
-                    + " address. ";
+            return "Make sure that the old machine is powered off: it may still answer on the"
+                    + " endpoint address. ";
         }
-        return (spec.isNode() ? "Its Pods are started anew: make" : "Make")
-                + " sure that the old machine is off. Unless its disk was erased it still knows %s: %s. "
+        return (spec.isNode() ? "The host's Pods are re-created: make" : "Make")
+                + " sure that the old machine is powered off. Unless its disk was erased, it still has %s: %s. "
                         .formatted(known(spec), closing)
                 + (spec.isNode()
-                        ? "Its kubelet's certificate is good for the node of this name, for up to a"
-                                + " year: if a stranger has it, give the new machine another name"
-                                + " instead. "
+                        ? "Its kubelet certificate stays valid for this node name for up to a year:"
+                                + " if the machine may be compromised, give the new machine a"
+                                + " different name instead. "
                         : "")
                 + (spec.has(Role.CONTROL_PLANE)
-                        ? "It also has the keys of k3s' own authorities, which cannot be changed"
-                                + " yet. "
+                        ? "It also has the keys of the K3s CAs, which this step cannot rotate. "
                         : "");
     }
 

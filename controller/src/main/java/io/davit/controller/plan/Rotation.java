@@ -90,11 +90,12 @@ final class Rotation {
                 .ifPresent(server ->
                         draft.postpone(
                                 Blocker.of(
-                                                "it is away, and would go on taking the old agent token: %s"
+                                                "the server is offline and would keep accepting the old agent token, so %s"
                                                         .formatted(
                                                                 (givenUp.isEmpty()
-                                                                        ? "it cannot be rotated now"
-                                                                        : "nothing can be given up now (%s)"
+                                                                        ? "the token cannot be"
+                                                                                + " rotated now"
+                                                                        : "%s cannot be force-removed now"
                                                                                 .formatted(
                                                                                         String.join(
                                                                                                 ", ",
@@ -151,7 +152,7 @@ final class Rotation {
                         .collect(Collectors.joining(", "));
         return names.isEmpty()
                 ? changed
-                : "%s because %s%s given up"
+                : "%s because %s%s force-removed"
                         .formatted(changed, names, names.contains(",") ? " were" : " was");
     }
 

@@ -124,28 +124,29 @@ final class ServerRotation {
                     .ifPresent(host ->
                             draft.postpone(
                                     Blocker.of(
-                                                    "it is away, and would be cut off: what servers"
-                                                            + " and etcd members know cannot be"
-                                                            + " changed now"
+                                                    "the host is offline and would be locked out,"
+                                                            + " so the server and etcd credentials"
+                                                            + " cannot be rotated now"
                                                             + (excluded.isEmpty()
                                                                     ? ""
-                                                                    : " (%s)".formatted(names())),
+                                                                    : " (needed because of %s)"
+                                                                            .formatted(names())),
                                                     host.wayBack())
                                             .at(host.name())));
             olderAgent()
                     .ifPresent(host ->
                             draft.postpone(
                                     Blocker.of(
-                                                    "its agent is too old to restart etcd for other"
-                                                            + " authorities: what servers and etcd"
-                                                            + " members know cannot be changed now",
-                                                    "davit agents upgrade")
+                                                    "the host's agent is too old to restart etcd"
+                                                        + " with new CAs, so the server and etcd"
+                                                        + " credentials cannot be rotated now",
+                                                    "run `davit agents upgrade`")
                                             .at(host.name(), "etcd")));
             if (!context.hasServer()) {
                 draft.postpone(
                         Blocker.of(
-                                "no control-plane host that stays is up, and could do without what"
-                                        + " the others know",
+                                "cannot rotate the server and etcd credentials: no remaining"
+                                        + " control-plane host is running",
                                 remedyWithoutServer()));
             }
         }
@@ -162,9 +163,9 @@ final class ServerRotation {
             return "";
         }
         return excluded.isEmpty()
-                ? "leave --rotate-credentials out; apply with it once a server is up"
-                : "keep the one that goes in the file, add another, and apply; then take the one"
-                        + " out and apply again";
+                ? "omit --rotate-credentials for now, and use it when a server is running"
+                : "keep the old server in the spec, add a new one and apply; then remove the old"
+                        + " server and apply again";
     }
 
     /** A state from before a rotation would cut hosts off by certificates that nobody trusts. */
@@ -181,12 +182,12 @@ final class ServerRotation {
                     .ifPresent(_ ->
                             draft.block(
                                     Blocker.of(
-                                                    "its certificate %s is of an authority that this controller does not know"
+                                                    "the host's certificate %s was issued by a CA that this controller does not know"
                                                             .formatted(slot),
-                                                    "the controller's state is from before the"
-                                                            + " cluster's credentials were rotated:"
-                                                            + " restore a newer backup"
-                                                            + " (docs/backup.md)")
+                                                    "the controller's state is older than the last"
+                                                        + " rotation of the cluster's credentials;"
+                                                        + " restore a newer backup (see"
+                                                        + " docs/backup.md)")
                                             .at(host.name(), role)));
         }
     }
@@ -235,7 +236,9 @@ final class ServerRotation {
                                 new MarkServerCredentialsGiven(
                                         next.material().serverCredentials().version()),
                                 new Reason(
-                                        Why.ORDER, "all can show the new before any asks for it"),
+                                        Why.ORDER,
+                                        "all hosts must have the new credentials before any host"
+                                                + " requires them"),
                                 Deadlines.CONTROLLER)
                         .after(ready));
         draft.reached(Milestone.CREDENTIALS_GIVEN, List.of(GIVE));
@@ -273,7 +276,9 @@ final class ServerRotation {
                 Step.of(
                                 END,
                                 new MarkServerCredentialsAlone(credentials.version()),
-                                new Reason(Why.ORDER, "all have restarted"),
+                                new Reason(
+                                        Why.ORDER,
+                                        "all hosts have restarted with the new credentials"),
                                 Deadlines.CONTROLLER)
                         .after(after));
     }

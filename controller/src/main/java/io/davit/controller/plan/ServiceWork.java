@@ -223,7 +223,7 @@ public final class ServiceWork {
                 Step.of(
                                 work.stepId("service." + unit + "-afterwards"),
                                 new EnsureService(unit, Desired.RUNNING, then, List.of(), false),
-                                new Reason(Why.ORDER, "after bootstrap"),
+                                new Reason(Why.ORDER, "the etcd bootstrap has finished"),
                                 Deadlines.SERVICE)
                         .on(work.host(), role())
                         .after(after));
@@ -247,7 +247,7 @@ public final class ServiceWork {
     }
 
     private Reason inLine() {
-        return new Reason(Why.DIFFERS, "unit file, parameters or enablement");
+        return new Reason(Why.DIFFERS, "unit file, parameters or enabled state");
     }
 
     private String restart(boolean cameUp, Downtime downtime, List<String> after) {
@@ -262,8 +262,8 @@ public final class ServiceWork {
                                                             unit,
                                                             work.host().name(),
                                                             downtime.cause()),
-                                            "accept it with --allow-downtime; it restarts because"
-                                                    + " of "
+                                            "accept the downtime with --allow-downtime; the restart"
+                                                    + " is needed because of changes to "
                                                     + said())
                                     .at(
                                             work.host().name(),

@@ -27,13 +27,13 @@ final class SlotDifference {
         }
         if (!state.mode().equals(place.mode())) {
             return Optional.of(
-                    new Reason(Why.DIFFERS, "mode " + state.mode() + ", wanted " + place.mode()));
+                    new Reason(Why.DIFFERS, "mode " + state.mode() + ", expected " + place.mode()));
         }
         if (!state.owner().equals(place.owner()) || !state.group().equals(place.group())) {
             return Optional.of(
                     new Reason(
                             Why.DIFFERS,
-                            "owner %s:%s, wanted %s:%s"
+                            "owner %s:%s, expected %s:%s"
                                     .formatted(
                                             state.owner(),
                                             state.group(),

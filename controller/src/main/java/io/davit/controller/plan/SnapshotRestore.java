@@ -123,10 +123,10 @@ final class SnapshotRestore {
             if (!member.here()) {
                 draft.block(
                         Blocker.of(
-                                        "it is away, and every member of etcd begins with the"
-                                                + " snapshot's data",
-                                        "bring it back; or put another machine in its place:"
-                                                + " --replace "
+                                        "the host is offline, and the snapshot must be restored on"
+                                                + " every etcd member",
+                                        "bring the host back online, or replace it with another"
+                                                + " machine: add --replace "
                                                 + member.name())
                                 .at(member.name(), Role.ETCD.text()));
             }
@@ -137,34 +137,39 @@ final class SnapshotRestore {
                         draft.block(
                                 notOff(
                                         host,
-                                        "a k3s server that runs on would write into the restored"
-                                                + " data")));
+                                        "if its K3s server is still running, it would write to the"
+                                                + " restored data")));
         if (newest.isPresent()) {
             all().filter(host -> host.isNode() && !host.here())
                     .forEach(host -> keepsNewerK3s(host, draft));
         }
         if (bound.here(Role.CONTROL_PLANE).isEmpty()) {
-            draft.block(Blocker.of("no control-plane host is here", "bring one back"));
+            draft.block(
+                    Blocker.of(
+                            "no control-plane host is online",
+                            "bring at least one control-plane host back online"));
         }
         draft.warn(
-                "all that was written to this cluster's API since %s is lost (snapshot %s); to keep it, take a snapshot first, and look that this one is still there"
+                "everything written to this cluster's API since %s is lost (snapshot %s); to keep a copy, take a new snapshot first, then check that retention has not deleted this one"
                         .formatted(snapshot.takenAt(), snapshot.name()));
         if (bound.record().restored().times() > 0) {
             draft.warn(
-                    "what members kept of the data from before the last restore goes; bring those"
-                            + " directories away first if they may be wanted: /var/lib/etcd");
+                    "the data that the etcd members kept from before the previous restore is"
+                            + " deleted; if you may need it, first copy the old directories out of"
+                            + " /var/lib/etcd");
         }
         newest.ifPresent(version ->
                 draft.warn(
-                        "k3s goes back from %s to %s on all hosts"
+                        "K3s is rolled back from %s to %s on all hosts"
                                 .formatted(version, bound.spec().k3sVersion())));
         draft.warn(
-                "the API is away from the first server's stop until one has started again; Pods run"
-                        + " on, and those that the snapshot does not know end then");
+                "the Kubernetes API is unavailable from when the first server stops until a server"
+                    + " has started again; Pods keep running, but Pods that are not in the snapshot"
+                    + " stop afterwards");
         formerNodes()
                 .forEach(name ->
                         draft.warn(
-                                "%s was a node when the snapshot was taken, and is none now: afterwards, kubectl delete node %s"
+                                "%s was a node when the snapshot was taken but has since been removed; after the restore, run `kubectl delete node %s`"
                                         .formatted(name, name)));
     }
 
@@ -173,7 +178,8 @@ final class SnapshotRestore {
         if (snapshot.off().contains(away.name())) {
             draft.warn(
                     away.name()
-                            + " keeps the newer k3s, if it has that: apply as soon as it is back");
+                            + " is offline and may keep the newer K3s version; apply again as soon"
+                            + " as it is back online");
         } else if (!away.has(Role.CONTROL_PLANE) && bound.hosts().containsKey(away.name())) {
             draft.block(notOff(away, "its kubelet would be newer than the API servers"));
         }
@@ -181,8 +187,8 @@ final class SnapshotRestore {
 
     private static Blocker notOff(BoundHost away, String cause) {
         return Blocker.of(
-                        "it is away, and " + cause,
-                        "bring it back; or switch the machine off, and say --off " + away.name())
+                        "the host is offline, and " + cause,
+                        "bring the host back online, or power it off and add --off " + away.name())
                 .at(away.name(), away.k3sRole().text());
     }
 
@@ -229,7 +235,7 @@ final class SnapshotRestore {
                 Step.of(
                                 MARK,
                                 new MarkEtcdRestored(next, snapshot),
-                                new Reason(Why.ASKED, "from now on the snapshot's data count"),
+                                new Reason(Why.ASKED, "the cluster now uses the snapshot's data"),
                                 Deadlines.CONTROLLER)
                         .after(before.stream().distinct().toList()));
         for (Step step : later) {
@@ -273,13 +279,14 @@ final class SnapshotRestore {
                                 Step.of(
                                                 id,
                                                 EnsureService.stoppedEverywhere(unit),
-                                                new Reason(Why.ASKED, "its data are replaced"),
+                                                new Reason(
+                                                        Why.ASKED, "the restore replaces its data"),
                                                 Deadlines.SERVICE)
                                         .on(host, role.text())
                                         .with(Effect.STOP)
                                         .withDowntime(
                                                 role == Role.CONTROL_PLANE
-                                                        ? "the Kubernetes API is away"
+                                                        ? "the Kubernetes API is unavailable"
                                                         : "")
                                         .after(after));
                     }

@@ -21,14 +21,15 @@ final class SnapshotStep {
         var host = input.bindings().host(name).flatMap(input.observed()::host);
         if (host.isEmpty()) {
             draft.block(
-                    Blocker.of("it is not a host of this cluster any more", "take another snapshot")
+                    Blocker.of("the host is no longer part of this cluster", "take a new snapshot")
                             .at(name, Role.ETCD.text()));
         } else if (!host.get().connected() || host.get().observation().isEmpty()) {
             draft.away(name);
             draft.block(
                     Blocker.of(
-                                    "it is away",
-                                    "take another snapshot: a member that is there gives it")
+                                    "the host is offline",
+                                    "take a new snapshot; Davit will use an etcd member that is"
+                                            + " online")
                             .at(name, Role.ETCD.text()));
         } else {
             draft.add(

@@ -26,7 +26,9 @@ public final class Soak {
                 Step.of(
                                 id,
                                 new AwaitHealthy(List.of(probe), time),
-                                new Reason(Why.ORDER, "well for " + DurationText.inWords(time)),
+                                new Reason(
+                                        Why.ORDER,
+                                        "must stay healthy for " + DurationText.inWords(time)),
                                 time.plus(Deadlines.HEALTHY))
                         .on(host, role)
                         .after(draft.lastOf(host.name())));

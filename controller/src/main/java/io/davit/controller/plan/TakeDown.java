@@ -50,7 +50,7 @@ final class TakeDown {
                 Step.of(
                                 END,
                                 new EndCluster(context.spec().name(), data),
-                                new Reason(Why.LEFT_SPEC, "the cluster is taken down"),
+                                new Reason(Why.LEFT_SPEC, "the whole cluster is removed"),
                                 Deadlines.CONTROLLER)
                         .after(ends));
     }
@@ -59,17 +59,18 @@ final class TakeDown {
         draft.away(host.name());
         if (givenUp) {
             draft.warn(
-                    "%s: it is given up unreached, and what runs there runs on: make sure that the machine is off. The host is retired%s"
+                    "%s: the host is offline and is force-removed. Its services may still be running: make sure that the machine is powered off. The host is retired%s"
                             .formatted(
                                     host.name(),
                                     Removals.parting(host, data) == Parting.RETIRED_TO_WIPE
                                             ? Removals.afterwards(host.isEvicted())
-                                            : ": wipe the machine before it is used again."));
+                                            : ". Wipe the machine before you reuse it."));
         } else {
             draft.block(
                     Blocker.of(
-                                    "it is away, so nothing can be removed from it",
-                                    "bring it back; or, if it never comes back, give it up with --unreachable %s"
+                                    "the host is offline, so Davit cannot uninstall anything from"
+                                            + " it",
+                                    "bring the host back online; if it is permanently lost, force-remove it with --unreachable %s"
                                             .formatted(host.name()))
                             .at(host.name()));
         }

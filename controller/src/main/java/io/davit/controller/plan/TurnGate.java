@@ -96,7 +96,9 @@ public final class TurnGate {
                 Step.of(
                                 String.join("/", host.name(), role.text(), what),
                                 new ControllerWork.MayUpgrade(host.id(), role.text()),
-                                new Reason(Why.ORDER, "all others serve"),
+                                new Reason(
+                                        Why.ORDER,
+                                        "all other hosts with this role must be healthy"),
                                 Deadlines.CONTROLLER)
                         .about(host.name(), role.text())
                         .after(after));
@@ -136,11 +138,11 @@ public final class TurnGate {
                             .map(UpgradeCheck::toString)
                             .collect(
                                     Collectors.joining(
-                                            ", ", "checked before each turn of nodes: ", "")));
+                                            ", ", "checked before each batch of nodes: ", "")));
         }
         if (!settings.soak().isZero()) {
             lines.add(
-                    "after each: %s in which it has to be well"
+                    "soak time: each batch must stay healthy for %s"
                             .formatted(DurationText.inWords(settings.soak())));
         }
         settings.window()
@@ -148,12 +150,12 @@ public final class TurnGate {
                         steps.stream().anyMatch(it -> it.work() instanceof ControllerWork.InWindow))
                 .ifPresent(window ->
                         lines.add(
-                                "hosts begin only %s: %s"
+                                "maintenance window: work on a host starts only %s; %s"
                                         .formatted(
                                                 window,
                                                 window.isOpen(context.now())
-                                                        ? "that is now"
-                                                        : "it waits until "
+                                                        ? "the window is open now"
+                                                        : "the operation waits until "
                                                                 + window.nextOpening(
                                                                         context.now()))));
         return lines;

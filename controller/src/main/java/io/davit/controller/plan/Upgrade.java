@@ -75,7 +75,8 @@ final class Upgrade {
         var before = lacking.get().stream().sorted().toList();
         if (!before.isEmpty()) {
             draft.warn(
-                    "lacks Pods in kube-system already, and is not waited for: "
+                    "the upgrade does not wait for these kube-system workloads, which are already"
+                            + " missing Pods: "
                             + String.join(", ", before));
         }
         var after = new ArrayList<>(draft.after(Milestone.ENDPOINT_SETTLED));
@@ -86,7 +87,9 @@ final class Upgrade {
                                 "cluster/kube-system",
                                 new ControllerWork.AwaitSystemWorkloads(
                                         servers, before, Deadlines.NODE_READY),
-                                new Reason(Why.NOT_READY, "what K3s brings"),
+                                new Reason(
+                                        Why.NOT_READY,
+                                        "the components packaged with K3s must be running"),
                                 Deadlines.NODE_READY)
                         .after(after));
     }
@@ -178,21 +181,22 @@ final class Upgrade {
                 Step.of(
                                 member.get().name() + STEP,
                                 new StoreBlob(SnapshotStep.BLOB, ""),
-                                new Reason(Why.ORDER, "the way back"),
+                                new Reason(Why.ORDER, "needed for a rollback"),
                                 Deadlines.SNAPSHOT)
                         .on(member.get(), Role.ETCD.text())
                         .after(after)
-                        .withKnownAfter(List.of("its name")));
+                        .withKnownAfter(List.of("snapshot name")));
         return Optional.of(member.get().name() + STEP);
     }
 
     /** There is no upgrade without a way back. */
     private void withoutSnapshot() {
         String cause =
-                "no etcd member is here that a snapshot could be taken from, which is the way back";
+                "cannot take the snapshot that a rollback needs: no etcd member is available";
         var away = context.hosts(Role.ETCD).stream().filter(host -> !host.here()).findFirst();
         draft.block(
                 away.map(host -> host.missed(Role.ETCD, cause))
-                        .orElseGet(() -> Blocker.of(cause, "mend etcd first (davit status)")));
+                        .orElseGet(
+                                () -> Blocker.of(cause, "repair etcd first (see `davit status`)")));
     }
 }

@@ -65,7 +65,7 @@ final class UpgradeOutline {
                                 versions(
                                         wanted.equals(context.spec().k3sVersion())
                                                 ? "k3s"
-                                                : "k3s of workers",
+                                                : "k3s on workers",
                                         alike,
                                         running::k3s,
                                         wanted)));
@@ -76,15 +76,17 @@ final class UpgradeOutline {
                         .distinct()
                         .count();
         if (fetching > 0) {
-            stage("files to %d host%s".formatted(fetching, fetching == 1 ? "" : "s"));
+            stage(
+                    "download the new version to %d host%s"
+                            .formatted(fetching, fetching == 1 ? "" : "s"));
         }
         steps.stream()
                 .filter(step -> step.work() instanceof StoreBlob)
                 .findFirst()
-                .ifPresent(step -> stage("a snapshot of etcd, from " + step.host()));
+                .ifPresent(step -> stage("take an etcd snapshot on " + step.host()));
         oneAfterAnother("etcd members", members);
         pause(UpgradeStage.ETCD);
-        oneAfterAnother("servers, out of the load balancers meanwhile", servers);
+        oneAfterAnother("servers (taken out of the load balancers during the restart)", servers);
         pause(UpgradeStage.SERVERS);
         workers(workers);
         pause(UpgradeStage.CANARY);
@@ -109,17 +111,17 @@ final class UpgradeOutline {
         }
         var first = (servers.isEmpty() ? workers : servers).getFirst();
         if (servers.isEmpty() && !running.isOlderK3s(first)) {
-            return Optional.of("way back: apply the file as it was, and nothing is lost");
+            return Optional.of("rollback: apply the previous spec; no data is lost");
         }
         var before = running.k3s(first).orElseThrow();
         if (before.minor() == context.spec().k3sVersion().minor()) {
             return Optional.of(
-                    "way back: write k3s.version: %s again and apply, and nothing is lost"
+                    "rollback: set k3s.version: %s again and apply; no data is lost"
                             .formatted(before));
         }
         if (servers.isEmpty() && steps.stream().noneMatch(it -> it.work() instanceof StoreBlob)) {
             return Optional.of(
-                    "way back: for workers write upgrade.holdWorkersAt: %s and apply, and nothing is lost; for servers only a snapshot from before (davit etcd snapshots)"
+                    "rollback: for workers, set upgrade.holdWorkersAt: %s and apply (no data is lost); for servers, restore an earlier snapshot (see `davit etcd snapshots`)"
                             .formatted(before));
         }
         return Optional.empty();
@@ -164,10 +166,10 @@ final class UpgradeOutline {
     private void oneAfterAnother(String what, List<BoundHost> hosts) {
         if (!hosts.isEmpty()) {
             stage(
-                    "restart of %s%s: %s"
+                    "restart %s%s: %s"
                             .formatted(
                                     what,
-                                    hosts.size() == 1 ? "" : ", one after another",
+                                    hosts.size() == 1 ? "" : ", one at a time",
                                     names(hosts)));
         }
     }
@@ -177,8 +179,8 @@ final class UpgradeOutline {
             String first = workers.getFirst().name();
             stage(
                     workers.size() == 1
-                            ? "restart of worker " + first
-                            : "restart of workers: %s alone; if it is well, %s"
+                            ? "restart worker " + first
+                            : "restart workers: %s first; if it is healthy, then %s"
                                     .formatted(first, names(workers.subList(1, workers.size()))));
         }
     }
@@ -207,7 +209,7 @@ final class UpgradeOutline {
         var before = context.spec();
         for (ClusterSpec later : next) {
             lines.add(
-                    "then, once all hosts are well, in the same way: "
+                    "when all hosts are healthy, repeat these steps for "
                             + ValidSpec.versions(later).textBeside(ValidSpec.versions(before)));
             before = later;
         }
@@ -216,12 +218,12 @@ final class UpgradeOutline {
     private void takes() {
         long minutes = 1 + ForetoldTime.of(steps).toSeconds() / 60;
         lines.add(
-                "takes %s once the files are there%s"
+                "estimated time after the downloads: %s%s"
                         .formatted(
                                 minutes == 1
                                         ? "about a minute"
-                                        : "some %d minutes".formatted(minutes),
-                                next.isEmpty() ? "" : ", for each version"));
+                                        : "about %d minutes".formatted(minutes),
+                                next.isEmpty() ? "" : " for each version"));
     }
 
     private void staysUp(List<BoundHost> members, List<BoundHost> servers) {
@@ -229,10 +231,11 @@ final class UpgradeOutline {
                 servers.size() == 1 && context.hosts(Role.CONTROL_PLANE).size() == 1
                         || members.size() == 1 && context.hosts(Role.ETCD).size() == 1;
         lines.add(
-                "stays up: "
-                        + (drains() ? "what has Pods on other nodes" : "containers")
+                "stays available: "
+                        + (drains() ? "workloads with Pods on other nodes" : "running containers")
                         + (alone
-                                ? "; the Kubernetes API is away while the only one restarts"
+                                ? "; the Kubernetes API is unavailable while the only server or"
+                                        + " etcd member restarts"
                                 : " and the Kubernetes API"));
     }
 
@@ -240,7 +243,7 @@ final class UpgradeOutline {
             List<BoundHost> members, List<BoundHost> servers, RunningVersions running) {
         boolean begins = steps.stream().anyMatch(step -> step.work() instanceof StoreBlob);
         if (begins && members.isEmpty() && servers.isEmpty()) {
-            lines.add("way back: only by the snapshot, and what was written since is lost");
+            lines.add("rollback: only by restoring the snapshot; data written after it is lost");
             return; // the machines of all servers are new
         }
         boolean etcdAlone =
@@ -252,30 +255,30 @@ final class UpgradeOutline {
                         .findFirst();
         if (etcdAlone && lossless.isPresent() && !context.isRestoring()) {
             lines.add(
-                    "way back: write etcd.version: %s again and apply, and nothing is lost; where a member does not serve, davit etcd restore --with-versions"
+                    "rollback: set etcd.version: %s again and apply (no data is lost); if a member is unhealthy, use `davit etcd restore --with-versions`"
                             .formatted(lossless.get()));
             return;
         }
         if (!begins && (!etcdAlone || context.isRestoring())) {
             lines.add(
-                    "way back: only by a snapshot from before (davit etcd snapshots), and what was"
-                            + " written since is lost");
+                    "rollback: only by restoring an earlier snapshot (see `davit etcd snapshots`);"
+                            + " data written after it is lost");
             return;
         }
         String before =
                 servers.isEmpty()
-                        ? "until the last member restarts write etcd.version: "
+                        ? "until the last etcd member restarts, set etcd.version: "
                                 + running.etcd(members.getFirst()).map(Object::toString).orElse("")
-                        : "until %s restarts write k3s.version: %s"
+                        : "until %s restarts, set k3s.version: %s"
                                 .formatted(
                                         servers.getFirst().name(),
                                         running.k3s(servers.getFirst())
                                                 .map(Object::toString)
                                                 .orElse(""));
         lines.add(
-                "way back: "
+                "rollback: "
                         + before
-                        + " again and apply; then davit etcd restore --with-versions, and what was"
-                        + " written since is lost");
+                        + " again and apply; after that, use `davit etcd restore --with-versions`,"
+                        + " which loses the data written after the snapshot");
     }
 }

@@ -30,19 +30,21 @@ record ChartChange(
                             "traefik",
                             false,
                             new TreeMap<>(Map.of(32, 2)),
-                            "K3s brings Traefik 3: it passes over IngressRoutes of"
-                                + " traefik.containo.us/v1alpha1, and reads some rules otherwise",
+                            "the new K3s version includes Traefik 3, which ignores IngressRoutes of"
+                                    + " traefik.containo.us/v1alpha1 and interprets some rules"
+                                    + " differently",
                             "follow https://doc.traefik.io/traefik/migration/v2-to-v3 first"),
                     new ChartChange(
                             "traefik",
                             true,
                             new TreeMap<>(Map.of(33, 13, 34, 9, 35, 6, 36, 2)),
-                            "K3s brings version 40 of Traefik's chart, which refuses some values of"
-                                    + " before, and HelmChartConfig traefik gives it values",
-                            "hold them against"
+                            "the new K3s version includes version 40 of the Traefik chart, which"
+                                + " rejects some older values, and the HelmChartConfig traefik sets"
+                                + " custom values",
+                            "check your values against"
                                 + " https://github.com/traefik/traefik-helm-chart/releases/tag/v40.0.0;"
-                                + " providers.kubernetesIngressNginx, for one, is"
-                                + " kubernetesIngressNGINX now"));
+                                + " for example, providers.kubernetesIngressNginx is now"
+                                + " kubernetesIngressNGINX"));
 
     /** Those that come between two versions of K3s, for the charts that a cluster has. */
     static List<Blocker> between(K3sVersion from, K3sVersion to, List<PackagedChart> charts) {

@@ -47,9 +47,9 @@ final class DrainLook {
                 .forEach((budget, pods) ->
                         findings.tell(
                                 budget.isEmpty()
-                                        ? "%s: its drain ends %s for good, since no controller owns them"
+                                        ? "%s: the drain permanently deletes Pods that have no controller to re-create them: %s"
                                                 .formatted(node, names(pods))
-                                        : "%s: its drain deletes %s, if need be against PodDisruptionBudget %s"
+                                        : "%s: the drain deletes %s, even if that violates PodDisruptionBudget %s"
                                                 .formatted(node, names(pods), budget)));
     }
 
@@ -76,7 +76,7 @@ final class DrainLook {
         }
         unknown.forEach((answer, names) ->
                 findings.notLookedFor(
-                        "Pods that would not leave " + String.join(", ", names), answer));
+                        "Pods that would block the drain of " + String.join(", ", names), answer));
     }
 
     private void held(String node, HeldPods held) {
@@ -87,28 +87,28 @@ final class DrainLook {
                     if (budget.isEmpty()) {
                         findings.refuse(
                                 Blocker.of(
-                                                "cannot drain it: nobody would start %s anew, since no controller owns them"
+                                                "cannot drain the node: these Pods have no controller to re-create them: %s"
                                                         .formatted(names),
-                                                "delete them yourself, or accept it with"
-                                                        + " --force-drain")
+                                                "delete the Pods yourself, or let Davit delete them"
+                                                        + " with --force-drain")
                                         .at(node));
                     } else if (first.wanted() >= first.pods()) {
                         findings.concern(
                                 Blocker.of(
-                                                "PodDisruptionBudget %s wants %d of %d Pods, so that %s may never leave"
+                                                "PodDisruptionBudget %s requires %d of %d Pods to be available, so %s can never be evicted"
                                                         .formatted(
                                                                 budget,
                                                                 first.wanted(),
                                                                 first.pods(),
                                                                 names),
-                                                "run one more replica or change the budget, unless"
-                                                        + " its operator does so when the node is"
-                                                        + " cordoned; or delete the Pods with"
+                                                "add a replica or change the budget (unless an"
+                                                        + " operator does that when the node is"
+                                                        + " cordoned), or delete the Pods with"
                                                         + " --force-drain")
                                         .at(node));
                     } else {
                         findings.tell(
-                                "%s: its drain waits until PodDisruptionBudget %s lets %s go"
+                                "%s: the drain waits until PodDisruptionBudget %s allows the eviction of %s"
                                         .formatted(node, budget, names));
                     }
                 });

@@ -35,7 +35,7 @@ final class Findings {
      * @param what "webhooks that nobody answers"
      */
     void notLookedFor(String what, Servers.Answer answer) {
-        tell("not looked for: %s, since %s: %s".formatted(what, answer.server(), answer.error()));
+        tell("could not check for %s (%s: %s)".formatted(what, answer.server(), answer.error()));
     }
 
     Plan on(Plan plan) {

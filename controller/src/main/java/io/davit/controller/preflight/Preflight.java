@@ -91,9 +91,9 @@ public final class Preflight {
             if (!error.isEmpty()) {
                 findings.concern(
                         Blocker.of(
-                                "the check of %s does not pass now, and no node gets its turn until it does: %s"
+                                "the upgrade check of %s is failing, and no node is upgraded until it passes: %s"
                                         .formatted(check, error),
-                                "mend it, or take it out of upgrade.checks"));
+                                "fix the workload, or remove it from upgrade.checks"));
             }
         }
     }
@@ -118,9 +118,9 @@ public final class Preflight {
                 .map(it -> (EnsureArtifact) it.work())
                 .map(it ->
                         Blocker.of(
-                                "%s goes back to an older version, and waits for no window: %s"
+                                "%s is downgraded to %s, without waiting for a maintenance window"
                                         .formatted(it.artifact(), it.version()),
-                                "if that is not meant, as with an old copy of the file, keep the %s.version that runs"
+                                "if you did not intend this (for example, the spec is an old copy), set %s.version to the running version"
                                         .formatted(it.artifact())))
                 .distinct()
                 .forEach(findings::concern);

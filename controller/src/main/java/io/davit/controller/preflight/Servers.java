@@ -100,7 +100,7 @@ final class Servers {
                 silent.add(server);
             }
         }
-        return new Answer(server, ProbeDetails.NONE, "it does not answer");
+        return new Answer(server, ProbeDetails.NONE, "no response");
     }
 
     /** Asks each of them for itself. */
@@ -118,7 +118,7 @@ final class Servers {
     private Answer askAny(ProbeCall question, int first) throws InterruptedException {
         var turn = new ArrayList<>(byName.keySet());
         Collections.rotate(turn, first);
-        var answer = new Answer("no server", ProbeDetails.NONE, "none runs");
+        var answer = new Answer("control plane", ProbeDetails.NONE, "no server is running");
         for (String server : turn) {
             answer = ask(server, question);
             if (answer.error().isEmpty()) {
@@ -157,7 +157,7 @@ final class Servers {
                 results.add(it.get());
             }
         } catch (ExecutionException e) {
-            throw new IllegalStateException("cannot ask the servers: " + e.getCause(), e);
+            throw new IllegalStateException("cannot query the servers: " + e.getCause(), e);
         }
         return results;
     }

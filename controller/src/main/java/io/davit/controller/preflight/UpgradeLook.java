@@ -51,20 +51,20 @@ final class UpgradeLook {
             if (answer.details() instanceof RequestedApis requested) {
                 dropped(answer.server(), requested);
             } else {
-                findings.notLookedFor("API versions in use that Kubernetes drops", answer);
+                findings.notLookedFor("use of API versions that Kubernetes removes", answer);
             }
         }
         var webhooks = servers.askAny(ProbeCall.of(Watched.WEBHOOKS));
         if (webhooks.details() instanceof Webhooks told) {
             told.webhooks().forEach(this::webhook);
         } else {
-            findings.notLookedFor("webhooks that nobody answers", webhooks);
+            findings.notLookedFor("webhooks without a ready endpoint", webhooks);
         }
         var charts = servers.askAny(ProbeCall.of(Watched.PACKAGED_CHARTS));
         if (charts.details() instanceof PackagedCharts told) {
             ChartChange.between(running, wanted, told.charts()).forEach(findings::concern);
         } else {
-            findings.notLookedFor("packaged charts that change", charts);
+            findings.notLookedFor("breaking changes in packaged charts", charts);
         }
     }
 
@@ -73,7 +73,7 @@ final class UpgradeLook {
         for (RequestedApi api : requested.apis()) {
             if (isServedNoMore(api)) {
                 String what =
-                        "%s since k3s started there, and Kubernetes %s serves them no more"
+                        "%s since K3s started on this server, and Kubernetes %s no longer serves that API"
                                 .formatted(api.groupVersion(), api.removedRelease());
                 resources.computeIfAbsent(what, _ -> new TreeSet<>()).add(api.resource());
             }
@@ -81,12 +81,12 @@ final class UpgradeLook {
         resources.forEach((what, names) ->
                 findings.concern(
                         Blocker.of(
-                                        "clients asked for %s of %s"
+                                        "clients have requested %s of %s"
                                                 .formatted(String.join(", ", names), what),
-                                        "who still asks will fail, as an old operator, chart or"
-                                                + " pipeline: bring them to the version that "
+                                        "update these clients (such as old operators, charts or"
+                                                + " pipelines), or they will fail; see "
                                                 + GUIDE
-                                                + " names")
+                                                + " for the replacement API")
                                 .at(server, Role.CONTROL_PLANE.text())));
     }
 
@@ -100,18 +100,19 @@ final class UpgradeLook {
         String name = "webhook %s (%s)".formatted(webhook.name(), webhook.configuration());
         if (!webhook.onlyNode().isEmpty()) {
             findings.tell(
-                    "%s is asked about each new Pod of kube-system, and only Pods on %s answer: while those are away, K3s starts none of its own"
+                    "%s must admit each new kube-system Pod, but runs only on %s; while it is down, K3s cannot start its own Pods"
                             .formatted(name, webhook.onlyNode()));
         } else if (webhook.askedAboutSystemPods()) {
             findings.refuse(
                     Blocker.of(
-                            "%s refuses every new Pod of kube-system, as K3s brings them with another version: service %s has no ready endpoint"
+                            "%s would reject the new kube-system Pods that the K3s upgrade creates: service %s has no ready endpoint"
                                     .formatted(name, webhook.service()),
-                            "mend that service; or, if nobody needs the webhook, kubectl delete "
-                                    + webhook.configuration()));
+                            "fix that service; if the webhook is not needed, run `kubectl delete "
+                                    + webhook.configuration()
+                                    + "`"));
         } else {
             findings.tell(
-                    "%s refuses all that it is asked about: service %s has no ready endpoint"
+                    "%s rejects every request that it matches: service %s has no ready endpoint"
                             .formatted(name, webhook.service()));
         }
     }

@@ -46,7 +46,7 @@ final class VolumeCheck {
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final String SERVER = Role.CONTROL_PLANE.text();
-    private static final String OLD_AGENT = "the agent is too old; run davit agents upgrade";
+    private static final String OLD_AGENT = "the agent is too old; run `davit agents upgrade`";
 
     private static final PagedList<LocalData, LocalPath> ON_DISK =
             new PagedList<>(Watched.LOCAL_DATA, LocalData.class, LocalData::paths);

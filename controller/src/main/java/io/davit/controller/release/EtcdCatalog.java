@@ -53,7 +53,8 @@ public final class EtcdCatalog {
             }
         }
         if (catalog.byMinor.isEmpty()) {
-            throw new IllegalStateException("cannot use etcd-versions.tsv: it has no K3s in it");
+            throw new IllegalStateException(
+                    "cannot use etcd-versions.tsv: it lists no K3s versions");
         }
         return catalog;
     }

@@ -50,7 +50,8 @@ public final class ReleaseAnswers {
      */
     public KnownReleases channels(String json) throws BadAnswerException {
         var channels = new TreeMap<String, K3sVersion>();
-        for (JsonNode entry : array(tree(json).path("data"), "a list of channels below \"data\"")) {
+        for (JsonNode entry :
+                array(tree(json).path("data"), "a list of channels in the field \"data\"")) {
             String name = entry.path("name").asString("");
             var latest = version(entry.path("latest"));
             if (name.matches("[A-Za-z0-9._-]{1,64}") && latest.isPresent()) {
@@ -58,7 +59,7 @@ public final class ReleaseAnswers {
             }
         }
         if (channels.isEmpty()) {
-            throw new BadAnswerException("no channel in it has a K3s version");
+            throw new BadAnswerException("none of its channels has a K3s version");
         }
         return KnownReleases.of(channels, channels.values());
     }

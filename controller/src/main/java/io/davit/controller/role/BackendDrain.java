@@ -71,7 +71,7 @@ public final class BackendDrain {
                     work.action(
                             "drain." + server,
                             new RunAction("lb-drain", Map.of("server", server)),
-                            new Reason(Why.ORDER, server + " restarts"),
+                            new Reason(Why.ORDER, server + " is about to restart"),
                             after));
         }
         return ids;
@@ -109,7 +109,8 @@ public final class BackendDrain {
                     "await." + server,
                     List.of(new ProbeCall("lb-backend-up", Map.of("server", server))),
                     Deadlines.HEALTHY,
-                    new Reason(Why.NOT_READY, server + " behind this load balancer"),
+                    new Reason(
+                            Why.NOT_READY, server + " must pass this load balancer's health check"),
                     ready);
             ids.add(work.stepId("await." + server));
         }
@@ -128,7 +129,7 @@ public final class BackendDrain {
                 Step.of(
                                 turn,
                                 new AwaitTurn(after),
-                                new Reason(Why.ORDER, server + " restarts"),
+                                new Reason(Why.ORDER, server + " is about to restart"),
                                 Deadlines.CONTROLLER)
                         .about(queue, ROLE));
         var ready =

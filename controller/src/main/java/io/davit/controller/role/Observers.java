@@ -29,9 +29,9 @@ public final class Observers {
                     .ifPresent(host ->
                             draft.block(
                                     Blocker.of(
-                                                    "it is away, and no other host with this role is here to tell %s"
+                                                    "the host is offline, and no other host with this role is online to check %s"
                                                             .formatted(what),
-                                                    "bring the host back")
+                                                    "bring the host back online")
                                             .at(host.name(), role.text())));
         }
         return here.stream().map(BoundHost::id).toList();

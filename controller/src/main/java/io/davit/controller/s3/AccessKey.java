@@ -32,7 +32,8 @@ record AccessKey(String id, Secret secret, Optional<Secret> session) {
             var value = LINE.matcher(line);
             if (value.matches() && values.put(value.group(1), value.group(2)) != null) {
                 throw new IOException(
-                        "%s has %s twice; leave one profile in it".formatted(file, value.group(1)));
+                        "%s contains %s twice; keep only one profile in the file"
+                                .formatted(file, value.group(1)));
             }
         }
         return new AccessKey(

@@ -75,7 +75,7 @@ public final class Bucket {
             }
         });
         if (before.equals(query)) {
-            throw new IOException("the store returned a truncated list without a next page");
+            throw new IOException("the S3 service returned a truncated list without a next page");
         }
         return true;
     }
@@ -165,7 +165,7 @@ public final class Bucket {
         try {
             return Instant.parse(text);
         } catch (DateTimeParseException e) {
-            throw new IOException("the answer is no list of uploads", e);
+            throw new IOException("the S3 service's response is not a list of uploads", e);
         }
     }
 

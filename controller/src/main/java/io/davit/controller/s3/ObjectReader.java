@@ -81,7 +81,9 @@ final class ObjectReader extends InputStream {
         var range = RANGE.matcher(answer.headers().firstValue("Content-Range").orElse(""));
         long from = range.matches() ? Long.parseLong(range.group(1)) : 0;
         if (from != asked || answer.body().length == 0 && range.matches()) {
-            throw new IOException("the store sends another piece of %s than asked".formatted(key));
+            throw new IOException(
+                    "the S3 service returned a different byte range of %s than requested"
+                            .formatted(key));
         }
         return range.matches() ? Long.parseLong(range.group(2)) : answer.body().length;
     }

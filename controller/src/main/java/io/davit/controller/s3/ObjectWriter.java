@@ -64,7 +64,9 @@ public final class ObjectWriter extends OutputStream {
         tags.add(
                 answer.headers()
                         .firstValue("ETag")
-                        .orElseThrow(() -> new IOException("the store has no tag for a part")));
+                        .orElseThrow(() ->
+                                new IOException(
+                                        "the S3 service returned no ETag for an uploaded part")));
         length = 0;
     }
 
@@ -98,7 +100,7 @@ public final class ObjectWriter extends OutputStream {
         // the store may find out that it cannot after it has answered that it does
         if (Xml.read(answer.body()).name().equals("Error")) {
             throw new IOException(
-                    "the store cannot put its parts together: "
+                    "the S3 service cannot complete the multipart upload: "
                             + Xml.read(answer.body()).text("Message"));
         }
         upload = Optional.empty();

@@ -41,7 +41,7 @@ final class RefusedException extends IOException {
         }
         return new RefusedException(
                 status,
-                "%s refuses: %s%s%s"
+                "%s refused the request: %s%s%s"
                         .formatted(
                                 settings.endpoint(),
                                 Names.printable(code),
@@ -62,15 +62,16 @@ final class RefusedException extends IOException {
                     + " snapshots.s3.region";
         }
         return switch (code) {
-            case "NoSuchBucket" -> "; make bucket " + settings.bucket() + ", or name another one";
+            case "NoSuchBucket" ->
+                    "; create the bucket " + settings.bucket() + ", or configure a different one";
             case "InvalidAccessKeyId", "SignatureDoesNotMatch" ->
-                    "; look at the access key in " + settings.credentials();
+                    "; check the access key in " + settings.credentials();
             case "AccessDenied", "403" ->
-                    "; the access key has to be allowed to list the bucket, and to read, write and"
-                            + " remove what is in it";
+                    "; the access key needs permission to list the bucket and to read, write and"
+                            + " delete its objects";
             case "RequestTimeTooSkewed" -> "; set this machine's clock";
             case "AuthorizationHeaderMalformed" ->
-                    "; is the bucket in region %s? Requests are for %s"
+                    "; check whether the bucket is in region %s; Davit signs its requests for region %s"
                             .formatted(region.isEmpty() ? "another" : region, settings.region());
             default -> "";
         };

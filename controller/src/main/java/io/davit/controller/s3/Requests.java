@@ -97,7 +97,9 @@ final class Requests {
             throw interrupted();
         } catch (TimeoutException e) {
             throw new BrokenException(
-                    "%s: no answer in %d s".formatted(settings.endpoint(), LONGEST.toSeconds()), e);
+                    "%s: no response within %d s"
+                            .formatted(settings.endpoint(), LONGEST.toSeconds()),
+                    e);
         } catch (ExecutionException e) {
             throw why(e);
         } finally {
@@ -116,9 +118,10 @@ final class Requests {
         }
         return switch (failed.getCause()) {
             case ConnectException e -> new IOException(place + ": cannot connect", e);
-            case HttpTimeoutException e -> new IOException(place + ": cannot connect in time", e);
+            case HttpTimeoutException e ->
+                    new IOException(place + ": the connection attempt timed out", e);
             case IOException e -> new BrokenException(place + ": " + e.getMessage(), e);
-            case null, default -> new BrokenException(place + ": the connection broke", failed);
+            case null, default -> new BrokenException(place + ": the connection was lost", failed);
         };
     }
 

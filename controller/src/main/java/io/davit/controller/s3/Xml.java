@@ -33,7 +33,7 @@ record Xml(Element element) {
             var rest = new ByteArrayInputStream(text, start, text.length - start);
             return new Xml(builder.parse(rest).getDocumentElement());
         } catch (ParserConfigurationException | SAXException e) {
-            throw new IOException("the answer is no XML", e);
+            throw new IOException("the S3 service's response is not XML", e);
         }
     }
 

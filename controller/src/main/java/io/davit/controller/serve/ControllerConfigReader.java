@@ -74,7 +74,7 @@ public final class ControllerConfigReader {
     public static ControllerConfig read(Path file) throws IOException, BadConfigException {
         if (Files.size(file) > LONGEST) {
             throw new BadConfigException(
-                    List.of(file + ": it is longer than " + LONGEST + " bytes"));
+                    List.of(file + ": the file is larger than " + LONGEST + " bytes"));
         }
         return parse(file.toString(), Files.readString(file));
     }
@@ -136,7 +136,7 @@ public final class ControllerConfigReader {
             problem(
                     values.get("snapshots.copies"),
                     "snapshots.copies",
-                    "\"%s\" is no bucket with a folder in it; want such as s3://backup/davit"
+                    "\"%s\" is not a valid bucket location; expected a bucket and a folder, such as s3://backup/davit"
                             .formatted(Names.printable(text)));
         }
         var path = place.orElseGet(() -> new ObjectPath("", ""));
@@ -176,7 +176,7 @@ public final class ControllerConfigReader {
             problem(
                     values.get("snapshots.trials"),
                     "snapshots.trials",
-                    "\"%s\" is no time between two trials; want such as 24h, 7d or %s"
+                    "\"%s\" is not a valid interval; expected a value such as 24h, 7d or %s"
                             .formatted(Names.printable(text), NEVER));
         }
         return Optional.empty();
@@ -209,7 +209,7 @@ public final class ControllerConfigReader {
             return;
         }
         if (!(root.get() instanceof MappingNode top)) {
-            problem(root.get(), "", "want keys and values");
+            problem(root.get(), "", "expected a map of keys to values");
             return;
         }
         section("", top);
@@ -223,12 +223,12 @@ public final class ControllerConfigReader {
                             ? prefix + scalar.getValue()
                             : prefix + "?";
             if (!here.add(key)) {
-                problem(entry.getKeyNode(), key, "it is there twice");
+                problem(entry.getKeyNode(), key, "duplicate key");
             } else if (SECTIONS.contains(key)) {
                 if (entry.getValueNode() instanceof MappingNode inner) {
                     section(key + ".", inner);
                 } else {
-                    problem(entry.getValueNode(), key, "want keys and values below it");
+                    problem(entry.getValueNode(), key, "expected a map of keys to values");
                 }
             } else if (KEYS.contains(key)) {
                 values.put(key, entry.getValueNode());
@@ -236,7 +236,7 @@ public final class ControllerConfigReader {
                 problem(
                         entry.getKeyNode(),
                         Names.printable(key),
-                        "unknown key; known are " + new TreeSet<>(KEYS));
+                        "unknown key; valid keys are " + new TreeSet<>(KEYS));
             }
         }
     }
@@ -252,7 +252,10 @@ public final class ControllerConfigReader {
         try {
             return new ControllerNames(found);
         } catch (IllegalArgumentException e) {
-            problem(node, "names", e.getMessage() + "; want a list of DNS names or IP addresses");
+            problem(
+                    node,
+                    "names",
+                    e.getMessage() + "; expected a list of DNS names or IP addresses");
             return new ControllerNames(List.of("localhost"));
         }
     }
@@ -276,7 +279,7 @@ public final class ControllerConfigReader {
         problem(
                 values.get(key),
                 key,
-                "\"%s\" is not an address and port; want such as %s"
+                "\"%s\" is not an address and port; expected a value such as %s"
                         .formatted(Names.printable(text), otherwise));
         return new InetSocketAddress(0);
     }
@@ -358,7 +361,7 @@ public final class ControllerConfigReader {
         if (node instanceof ScalarNode scalar) {
             return Optional.of(scalar.getValue());
         }
-        problem(node, key, "want one value");
+        problem(node, key, "expected a single value");
         return Optional.empty();
     }
 

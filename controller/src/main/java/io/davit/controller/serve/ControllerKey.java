@@ -15,105 +15,116 @@ record ControllerKey(String name, String otherwise, String help) {
                     new ControllerKey(
                             "names",
                             "",
-                            "DNS names and addresses by which agents and operators reach the"
-                                + " controller, as a list. Its certificate has them all; the first"
-                                + " stands in new credentials."),
-                    listener("agents", ControllerConfig.AGENTS, "Agents."),
+                            "List of the DNS names and IP addresses that agents and operators use"
+                                + " to reach the controller. The controller's certificate contains"
+                                + " all of them. New credentials use the first one."),
+                    listener(
+                            "agents",
+                            ControllerConfig.AGENTS,
+                            "Address and port for connections from agents."),
                     listener(
                             "enrolment",
                             ControllerConfig.ENROLMENT,
-                            "Machines that enrol with a join token."),
-                    listener("operators", ControllerConfig.OPERATORS, "The `davit` command."),
+                            "Address and port on which machines enroll with a join token."),
+                    listener(
+                            "operators",
+                            ControllerConfig.OPERATORS,
+                            "Address and port for the `davit` command."),
                     new ControllerKey(
                             "listen.monitoring",
                             "127.0.0.1:" + ControllerConfig.MONITORING,
-                            "Prometheus."),
+                            "Address and port for Prometheus."),
                     new ControllerKey(
                             "listen.socket",
                             ControllerConfig.DEFAULT_SOCKET.toString(),
-                            "Unix socket of root on this machine."),
+                            "Unix socket for the `davit` command when root runs it on this host."),
                     new ControllerKey(
                             "state",
                             ControllerConfig.DEFAULT_STATE.toString(),
-                            "Folder of the state and of what was downloaded."),
+                            "Directory for the controller's state and downloaded artifacts."),
                     new ControllerKey(
                             "key-file",
                             ControllerConfig.DEFAULT_KEY_FILE.toString(),
-                            "The key that seals every secret of the state. A systemd credential of"
-                                    + " the same file name goes first."),
+                            "File with the key that encrypts all secrets in the state. A systemd"
+                                    + " credential with the same file name takes precedence."),
                     new ControllerKey(
                             "monitoring-token-file",
                             ControllerConfig.DEFAULT_MONITORING_TOKEN.toString(),
-                            "Prometheus' bearer token."),
+                            "File with the bearer token that Prometheus must send."),
                     new ControllerKey(
                             "artifacts.k3s",
                             ControllerConfig.DEFAULT_K3S,
-                            "Where K3s' releases are: a URL, or a folder of this machine."),
+                            "Source of K3s releases: a URL, or a directory on this host."),
                     new ControllerKey(
                             "artifacts.etcd",
                             ControllerConfig.DEFAULT_ETCD,
-                            "The same for etcd's."),
+                            "Source of etcd releases: a URL, or a directory on this host."),
                     new ControllerKey(
                             "artifacts.k3s-channels",
                             ControllerConfig.DEFAULT_CHANNELS,
-                            "Who says which K3s is stable. Where `artifacts.k3s` is set nobody is"
-                                    + " asked unless this is, too."),
+                            "URL of the K3s channel server, which reports the stable version. If"
+                                    + " `artifacts.k3s` is set, the default is not used."),
                     new ControllerKey(
                             "artifacts.k3s-releases",
                             ControllerConfig.DEFAULT_RELEASES,
-                            "Who lists K3s' versions; the same holds."),
+                            "URL of the list of K3s releases. If `artifacts.k3s` is set, the"
+                                    + " default is not used."),
                     new ControllerKey(
                             "limits.enrolments-per-second",
                             "" + ControllerConfig.DEFAULT_ENROLMENTS_PER_SECOND,
-                            "Enrolments that one address may begin."),
+                            "Maximum number of enrollments per second from one IP address."),
                     new ControllerKey(
                             "limits.connections-per-address",
                             "" + ControllerConfig.DEFAULT_CONNECTIONS_PER_ADDRESS,
-                            "Connections that one address may hold on each port. Where many hosts"
-                                    + " come from one address (NAT), at least their number."),
+                            "Maximum number of connections from one IP address to each port. If"
+                                    + " many hosts share an address (NAT), set it to at least the"
+                                    + " number of those hosts."),
                     new ControllerKey(
                             "limits.etcd-snapshots",
                             "" + ControllerConfig.DEFAULT_ETCD_SNAPSHOTS,
-                            "Snapshots of a cluster that are kept; the oldest go."),
+                            "Number of etcd snapshots to keep for each cluster. The oldest are"
+                                    + " deleted first."),
                     new ControllerKey(
                             "snapshots.copies",
                             "",
-                            "A folder on another disk or a share, or in a bucket"
-                                + " (`s3://BUCKET/FOLDER`), in which each snapshot is kept, too,"
-                                + " encrypted."),
+                            "Location for encrypted off-site copies of all snapshots: a directory"
+                                + " on another disk or a network share, or `s3://BUCKET/FOLDER`."),
                     new ControllerKey(
                             "snapshots.s3.endpoint",
                             "",
-                            "The bucket's store, such as `https://s3.example.test`. Without it:"
-                                    + " Amazon's of the region."),
+                            "URL of the S3 service, such as `https://s3.example.test`. The default"
+                                    + " is Amazon S3 in the configured region."),
                     new ControllerKey(
                             "snapshots.s3.region",
                             ControllerConfig.DEFAULT_REGION,
-                            "The bucket's region. Stores that have none take any."),
+                            "Region of the bucket. Services without regions accept any value."),
                     new ControllerKey(
                             "snapshots.s3.credentials-file",
                             ControllerConfig.DEFAULT_S3_CREDENTIALS.toString(),
-                            "The access key: lines `aws_access_key_id = …` and"
-                                    + " `aws_secret_access_key = …`; of the user `davit`, 0600."),
+                            "File with the lines `aws_access_key_id = …` and `aws_secret_access_key"
+                                    + " = …`. It must be owned by the user `davit` and have mode"
+                                    + " 0600."),
                     new ControllerKey(
                             "snapshots.s3.ca-file",
                             "",
-                            "Certificates, PEM, by which the store's has to be signed. Without it:"
-                                    + " a CA in the operating system's trust store."),
+                            "PEM file with the CA certificates for verifying the S3 service. The"
+                                    + " default is the operating system's trust store."),
                     new ControllerKey(
                             "snapshots.passphrase-file",
                             ControllerConfig.DEFAULT_PASSPHRASE.toString(),
-                            "What they are encrypted with, on its first line; of the user `davit`,"
+                            "File whose first line is the passphrase that encrypts the off-site"
+                                    + " copies. It must be owned by the user `davit` and have mode"
                                     + " 0600."),
                     new ControllerKey(
                             "snapshots.copies-kept",
                             "" + ControllerConfig.DEFAULT_COPIES,
-                            "Copies of a cluster that are kept there; the oldest go."),
+                            "Number of off-site copies to keep for each cluster. The oldest are"
+                                    + " deleted first."),
                     new ControllerKey(
                             "snapshots.trials",
                             ControllerConfig.DEFAULT_TRIALS,
-                            "How often the newest snapshot of each cluster is restored for trial on"
-                                    + " this machine: `24h`, `7d`, `never`."));
+                            "Interval between test restores of each cluster's newest snapshot on"
+                                    + " this host, such as `24h`, `7d` or `never`."));
 
     private static ControllerKey listener(String name, int port, String help) {
         return new ControllerKey("listen." + name, "0.0.0.0:" + port, help);

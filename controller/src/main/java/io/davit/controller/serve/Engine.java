@@ -49,7 +49,7 @@ public record Engine(
                 List.of(),
                 (_, operation, step, _) -> {
                     throw new CertificateRefusedException(
-                            "no step " + step + " of operation " + operation + " runs");
+                            "step " + step + " of operation " + operation + " is not running");
                 },
                 (_, _) -> false,
                 _ -> Optional.empty(),

@@ -174,7 +174,7 @@ public final class EngineWiring {
         try {
             execution.operations().resumeAll();
         } catch (OperationRefusedException e) {
-            LOG.error("cannot go on with an operation: {}", e.getMessage());
+            LOG.error("cannot resume an operation: {}", e.getMessage());
         }
         joins.start();
         retired.start();

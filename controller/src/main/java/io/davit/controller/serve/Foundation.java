@@ -120,11 +120,13 @@ public final class Foundation implements AutoCloseable {
         Path file = config.state().resolve(SqliteStore.FILE_NAME);
         if (!Files.exists(file)) {
             throw new IOException(
-                    "cannot open state %s: there is no such file; make it with davit init"
+                    "cannot open state %s: there is no such file; create it with `davit init`"
                             .formatted(file));
         }
         StateLock lock =
-                StateLock.take(config.state(), "another controller runs on it; stop that one");
+                StateLock.take(
+                        config.state(),
+                        "another controller is using it; stop that controller first");
         SqliteStore store = null;
         try {
             var secrets = new SealedSecrets(KeyFile.read(keyFile(config), random));

@@ -114,7 +114,7 @@ public final class Initialization {
         }
         if (request.keyFile().startsWith(request.state())) {
             throw new IOException(
-                    "cannot init: key file %s lies in the state directory; whoever has a copy of the state would have its secrets"
+                    "cannot initialize the controller: key file %s is inside the state directory, so a copy of the state would expose its secrets; choose a path outside that directory"
                             .formatted(request.keyFile()));
         }
         var found = StateFolder.found(request.state());
@@ -125,7 +125,7 @@ public final class Initialization {
 
     private static IOException existing(Path path) {
         return new IOException(
-                "cannot init: %s exists; a controller was made here before, and its state is never overwritten"
+                "cannot initialize the controller: %s already exists, and Davit never overwrites an existing controller's files"
                         .formatted(path));
     }
 

@@ -29,11 +29,11 @@ public final class Readiness {
             if (!told.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
                 told.destroyForcibly();
                 LOG.warn(
-                        "cannot tell systemd that the controller serves: no end after {} s",
+                        "cannot notify systemd that the controller is ready: timed out after {} s",
                         PATIENCE_SECONDS);
             }
         } catch (IOException e) {
-            LOG.warn("cannot tell systemd that the controller serves: {}", e.getMessage());
+            LOG.warn("cannot notify systemd that the controller is ready: {}", e.getMessage());
         }
     }
 }

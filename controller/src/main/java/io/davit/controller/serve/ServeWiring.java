@@ -123,7 +123,7 @@ public final class ServeWiring implements AutoCloseable {
                 TimeUnit.MINUTES);
 
         timer.scheduleWithFixedDelay(
-                () -> quietly("keep the audit trail", foundation.audit()::look),
+                () -> quietly("maintain the audit trail", foundation.audit()::look),
                 1,
                 5,
                 TimeUnit.MINUTES);
@@ -131,7 +131,7 @@ public final class ServeWiring implements AutoCloseable {
         Engine engine = makeEngine.apply(foundation);
         part("engine", engine.stop()::run);
         timer.scheduleWithFixedDelay(
-                () -> quietly("end silent sessions", foundation.agents()::endSilent),
+                () -> quietly("close unresponsive agent sessions", foundation.agents()::endSilent),
                 1,
                 1,
                 TimeUnit.SECONDS);
@@ -142,7 +142,7 @@ public final class ServeWiring implements AutoCloseable {
         monitoringPort = listenToPrometheus(foundation, engine, certificate);
         agentsPort = listenToAgents(foundation, engine, certificate, timer);
         LOG.info(
-                "serving agents on {}, enrolment on {}, operators on {}, monitoring on {}; epoch"
+                "serving agents on {}, enrollment on {}, operators on {}, monitoring on {}; epoch"
                         + " {}",
                 agentsPort,
                 enrolmentPort,
@@ -170,7 +170,7 @@ public final class ServeWiring implements AutoCloseable {
         ListenerLimits limits = ListenerLimits.agents(base.config().connectionsPerAddress());
         GrpcListener listener =
                 part(
-                        "agents' listener",
+                        "agent listener",
                         GrpcListener.onAddress(
                                 base.config().agents(),
                                 Tls.mutual(certificate, base.pki()::agentIssuers),
@@ -204,7 +204,7 @@ public final class ServeWiring implements AutoCloseable {
                         Optional.of(enrolment.connectionFilter()),
                         List.of(enrolment.connectionInterceptor()));
         return part(
-                        "enrolment listener",
+                        "enrollment listener",
                         GrpcListener.onAddress(
                                 base.config().enrolment(),
                                 Tls.serverOnly(certificate),
@@ -251,7 +251,7 @@ public final class ServeWiring implements AutoCloseable {
         services.addAll(engine.operatorServices());
         ListenerLimits limits = ListenerLimits.operators(base.config().connectionsPerAddress());
         return part(
-                        "operators' listener",
+                        "operator listener",
                         GrpcListener.onAddress(
                                 base.config().operators(),
                                 Tls.mutual(certificate, base.pki()::operatorIssuers),
@@ -324,7 +324,8 @@ public final class ServeWiring implements AutoCloseable {
     private static void prepareDirectory(Path socket) throws IOException {
         Path directory = socket.getParent();
         if (directory == null) {
-            throw new IOException("cannot listen on " + socket + ": it has no directory");
+            throw new IOException(
+                    "cannot listen on " + socket + ": the path has no parent directory");
         }
         var ownerOnly = PosixFilePermissions.fromString("rwx------");
         if (!Files.exists(directory)) {
@@ -332,7 +333,7 @@ public final class ServeWiring implements AutoCloseable {
         }
         if (!ownerOnly.containsAll(Files.getPosixFilePermissions(directory))) {
             throw new IOException(
-                    "cannot listen on %s: directory %s is open to others; chmod 0700 it"
+                    "cannot listen on %s: directory %s is accessible to other users; restrict it with chmod 0700"
                             .formatted(socket, directory));
         }
         Files.deleteIfExists(socket);

@@ -100,7 +100,7 @@ final class SnapshotUpkeep implements AutoCloseable {
         var etcd = EtcdVersion.parse(version);
         var k3s = K3sVersion.parse(snapshot.origin().k3sVersion());
         if (etcd.isEmpty() || k3s.isEmpty()) {
-            throw new IOException("it is of an unknown version of etcd: " + version);
+            throw new IOException("the snapshot has an unknown etcd version: " + version);
         }
         Set<String> arch = Set.of(EtcdPrograms.arch());
         var known = find(base.releases().known(k3s.get(), etcd.get(), arch), version);
@@ -110,7 +110,7 @@ final class SnapshotUpkeep implements AutoCloseable {
                         : find(base.releases().planned(k3s.get(), etcd.get(), arch), version);
         if (file.isEmpty()) {
             throw new IOException(
-                    "etcd %s for %s cannot be had; davit artifacts import brings it"
+                    "etcd %s for %s is not available; add it with `davit artifacts import`"
                             .formatted(version, EtcdPrograms.arch()));
         }
         try {

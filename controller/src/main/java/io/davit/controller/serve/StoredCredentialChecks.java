@@ -50,13 +50,13 @@ final class StoredCredentialChecks implements CredentialChecks {
         Optional<String> shown = Optional.of(agent.serial());
         Optional<HostRecord> host = records.find(HostRecord.TABLE, id.value());
         if (host.isEmpty()) {
-            return new Refused("host " + id + " is not known here");
+            return new Refused("host " + id + " is not enrolled");
         }
         boolean isItsOwn =
                 host.get().activeSerial().equals(shown) || host.get().pendingSerial().equals(shown);
         if (!host.get().state().mayConnect() || !isItsOwn || !isGivenOut(agent)) {
             return new Refused(
-                    "host %s is %s, or this is not its certificate"
+                    "host %s is in state %s, or the certificate is not its current one"
                             .formatted(id, host.get().state().text()));
         }
         return new AcceptedHost();
@@ -78,7 +78,7 @@ final class StoredCredentialChecks implements CredentialChecks {
                         found -> new AcceptedOperator(found.access(), Set.copyOf(found.clusters())))
                 .orElseGet(() ->
                         new Refused(
-                                "operator %s is not known here, or this is not their certificate"
+                                "operator %s does not exist, or the certificate is not their current one"
                                         .formatted(name)));
     }
 }

@@ -114,7 +114,7 @@ final class SealedFile {
             try {
                 put(cipher(Cipher.ENCRYPT_MODE, key, name, number, last).doFinal(chunk, 0, filled));
             } catch (GeneralSecurityException e) {
-                throw new IOException("cannot seal " + name, e);
+                throw new IOException("cannot encrypt " + name, e);
             }
             number++;
             filled = 0;
@@ -146,7 +146,7 @@ final class SealedFile {
         InputStream in = new BufferedInputStream(file, CHUNK + TAG);
         if (!Arrays.equals(in.readNBytes(MAGIC.length), MAGIC)) {
             in.close();
-            throw new IOException("cannot open " + path + ": it is not a sealed file");
+            throw new IOException("cannot open " + path + ": it is not a file encrypted by Davit");
         }
         return new Reader(in, path, key, name);
     }
@@ -206,7 +206,7 @@ final class SealedFile {
                 clear = cipher(Cipher.DECRYPT_MODE, key, name, number, last).doFinal(sealed);
             } catch (GeneralSecurityException e) {
                 throw new IOException(
-                        "cannot open %s: it was changed or cut, or belongs to another state"
+                        "cannot decrypt %s: it was modified or truncated, or belongs to another controller"
                                 .formatted(path),
                         e);
             }

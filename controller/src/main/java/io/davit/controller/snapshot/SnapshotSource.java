@@ -73,16 +73,18 @@ public final class SnapshotSource {
     public Choice choose(AcceptedCluster cluster) throws InterruptedException {
         if (!(cluster.record().etcd() instanceof EtcdState.Bootstrapped)) {
             return nobody(
-                    "etcd of this cluster has never been up", "bring it up first: davit apply");
+                    "this cluster's etcd has never been started",
+                    "create the cluster first with `davit apply`");
         }
         return switch (chooseMember(cluster)) {
             case Chosen chosen when freeBytes() < chosen.databaseBytes() + Room.RESERVE ->
                     nobody(
-                            "the controller has %d MiB free, %d are needed"
+                            "the controller has %d MiB of free disk space, but needs %d MiB"
                                     .formatted(
                                             freeBytes() >> 20,
                                             chosen.databaseBytes() + Room.RESERVE >> 20),
-                            "make room on its host; davit etcd snapshots lists those it holds");
+                            "free up disk space on the controller's host; `davit etcd snapshots`"
+                                    + " lists the stored snapshots");
             case Chosen chosen -> chosen;
             case Nobody nobody -> nobody;
         };
@@ -92,7 +94,8 @@ public final class SnapshotSource {
         try {
             return store.freeBytes();
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot look where snapshots lie", e);
+            throw new UncheckedIOException(
+                    "cannot check the free space in the snapshot directory", e);
         }
     }
 
@@ -111,7 +114,7 @@ public final class SnapshotSource {
                 answers.put(answer.getKey(), answer.getValue().get());
             }
         } catch (ExecutionException e) {
-            throw new IllegalStateException("cannot ask etcd's members: " + e.getCause(), e);
+            throw new IllegalStateException("cannot query the etcd members: " + e.getCause(), e);
         }
         return of(answers);
     }
@@ -121,14 +124,14 @@ public final class SnapshotSource {
             return answer(
                     agents.probe(host, Role.ETCD.text(), ProbeCall.of(Watched.MEMBER), READING));
         } catch (HostAwayException e) {
-            return new Silent("it is away");
+            return new Silent("the host is offline");
         }
     }
 
     static Answer answer(ProbeReading reading) {
         return reading.ok() && reading.details() instanceof EtcdMember member
                 ? new Told(member)
-                : new Silent("its member does not answer: " + reading.error());
+                : new Silent("the etcd member does not respond: " + reading.error());
     }
 
     /** What a host answers. */
@@ -162,19 +165,20 @@ public final class SnapshotSource {
     }
 
     private static Blocker blocker(String host, String cause) {
-        return Blocker.of(cause, "see davit why " + host).at(host, Role.ETCD.text());
+        return Blocker.of(cause, "run `davit why " + host + "` for details")
+                .at(host, Role.ETCD.text());
     }
 
     private static Optional<String> whyNot(EtcdMember member, long highest) {
         if (!member.servedRead()) {
-            return Optional.of("its member answers no linearizable read");
+            return Optional.of("the etcd member cannot serve a linearizable read");
         }
         if (member.isLearner()) {
-            return Optional.of("its member is a learner");
+            return Optional.of("the etcd member is still a learner");
         }
         long behind = highest - member.raftIndex();
         return behind > QuorumGuard.MAX_LAG
-                ? Optional.of("its member is %d entries behind".formatted(behind))
+                ? Optional.of("the etcd member is %d entries behind".formatted(behind))
                 : Optional.empty();
     }
 

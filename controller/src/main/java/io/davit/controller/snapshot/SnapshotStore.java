@@ -102,20 +102,20 @@ public final class SnapshotStore implements BlobStore {
             throws BlobRefusedException {
         if (holds(cluster, head.name())) {
             throw new BlobRefusedException(
-                    BlobRefusedException.Cause.NOT_ASKED, "all of it is here already");
+                    BlobRefusedException.Cause.NOT_ASKED, "the snapshot has already been received");
         }
         try {
             return receiving(head.name(), head.sizeBytes(), () -> taken(cluster, from, head));
         } catch (Room.NoRoomException e) {
             throw new BlobRefusedException(
                     BlobRefusedException.Cause.NO_ROOM,
-                    "the controller has %d MiB free, %d are needed"
+                    "the controller has %d MiB of free disk space, but needs %d MiB"
                             .formatted(e.freeBytes() >> 20, e.neededBytes() >> 20));
         } catch (IOException e) {
             LOG.error("cannot receive snapshot {}", head.name(), e);
             throw new BlobRefusedException(
                     BlobRefusedException.Cause.NO_ROOM,
-                    "the controller cannot write it; its log says why");
+                    "the controller cannot write the snapshot; see the controller's log");
         }
     }
 
@@ -210,7 +210,7 @@ public final class SnapshotStore implements BlobStore {
             if (!checksum.matches()) {
                 throw new BlobRefusedException(
                         BlobRefusedException.Cause.WRONG,
-                        "it does not end with etcd's own checksum of it");
+                        "the snapshot does not end with a valid etcd checksum");
             }
             writer.finish();
             var snapshot = whole.get();

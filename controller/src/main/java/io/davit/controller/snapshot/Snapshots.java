@@ -213,7 +213,7 @@ public final class Snapshots {
                 var folder = whole.inside(FOLDER)) {
             return folder.open(String.valueOf(file.getFileName()));
         } catch (NoSuchFileException e) {
-            throw new IOException("cannot open snapshot: " + file + " is not there", e);
+            throw new IOException("cannot open snapshot: " + file + " does not exist", e);
         }
     }
 
@@ -297,7 +297,10 @@ public final class Snapshots {
             if (waysBack.contains(old) || hops.contains(old)) {
                 continue;
             }
-            LOG.info("snapshot {} of cluster {} makes room for newer ones", old.name(), cluster);
+            LOG.info(
+                    "deleting snapshot {} of cluster {} to keep only the newest snapshots",
+                    old.name(),
+                    cluster);
             remove(Actor.controller(), "etcd.snapshot-retired", old);
         }
     }
@@ -371,7 +374,7 @@ public final class Snapshots {
                 tidy(file, starting);
             }
         } catch (IOException | StoreException e) {
-            LOG.error("cannot tidy {}: {}", directory, e.getMessage());
+            LOG.error("cannot clean up {}: {}", directory, e.getMessage());
         }
     }
 
@@ -383,7 +386,7 @@ public final class Snapshots {
         }
         String snapshot = name.substring(0, name.lastIndexOf('.'));
         if (find(snapshot).isEmpty()) {
-            LOG.info("removed {}: no snapshot that is held belongs to it", file);
+            LOG.info("removed {}: it does not belong to a stored snapshot", file);
             Files.deleteIfExists(file);
         } else if (part) {
             publish(snapshot);

@@ -45,16 +45,17 @@ final class BalancerRules {
             add(
                     "hosts",
                     "no-endpoint",
-                    servers + " control-plane hosts, but nothing that stands for all of them",
-                    "add endpoint.names of a load balancer, or hosts with the role"
-                            + " load-balancer");
+                    servers + " control-plane hosts, but no common endpoint for them",
+                    "set endpoint.names to the DNS name of your own load balancer, or add hosts"
+                            + " with the role load-balancer");
         }
         if (balancers > 1) {
             add(
                     "hosts",
                     "no-endpoint",
-                    balancers + " load balancers, but no address that stands for all of them",
-                    "add endpoint.virtualIp, or endpoint.names of a name that leads to them");
+                    balancers + " load balancers, but no common address for them",
+                    "set endpoint.virtualIp, or set endpoint.names to a DNS name that resolves to"
+                            + " them");
         }
     }
 
@@ -69,8 +70,8 @@ final class BalancerRules {
             add(
                     path,
                     "virtual-ip",
-                    "a virtual IP, but no host with the role load-balancer to hold it",
-                    "give the role to two hosts, or leave virtualIp out");
+                    "a virtual IP is set, but no host has the role load-balancer",
+                    "give that role to two hosts, or remove virtualIp");
         }
         hosts.stream()
                 .filter(host -> host.address().equals(address))
@@ -80,7 +81,7 @@ final class BalancerRules {
                                 path,
                                 "virtual-ip",
                                 address + " is the address of host " + host.name(),
-                                "take a free address of the load balancers' network"));
+                                "choose an unused address in the load balancers' subnet"));
         var ranges = new LinkedHashMap<String, List<String>>();
         ranges.put("network.clusterCidrs", network.clusterCidrs());
         ranges.put("network.serviceCidrs", network.serviceCidrs());
@@ -92,8 +93,8 @@ final class BalancerRules {
                                 add(
                                         path,
                                         "virtual-ip",
-                                        address + " lies in " + cidr + " (" + name + ")",
-                                        "take a free address of the load balancers' network")));
+                                        address + " is inside " + cidr + " (" + name + ")",
+                                        "choose an unused address in the load balancers' subnet")));
     }
 
     private void port(List<HostSpec> balancers, Optional<Integer> port) {
@@ -105,8 +106,8 @@ final class BalancerRules {
             add(
                     path,
                     "port",
-                    "a port, but no host with the role load-balancer",
-                    "give the role to a host, or leave loadBalancer out");
+                    "a load balancer port is set, but no host has the role load-balancer",
+                    "give that role to a host, or remove loadBalancer");
         }
         balancers.stream()
                 .flatMap(host ->
@@ -117,13 +118,14 @@ final class BalancerRules {
                                 path,
                                 "port-conflict",
                                 clash,
-                                "take another, like 8443, or give the role to another host"));
+                                "choose another port, such as 8443, or move the role to another"
+                                        + " host"));
     }
 
     private static Stream<String> clash(HostSpec host, Role role, int port) {
         return TAKEN.getOrDefault(role, List.of()).contains(port)
                 ? Stream.of(
-                        "port %s is taken on host %s by its role %s"
+                        "port %s is already used on host %s by its role %s"
                                 .formatted(port, host.name(), role))
                 : Stream.of();
     }

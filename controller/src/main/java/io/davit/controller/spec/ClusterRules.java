@@ -42,7 +42,7 @@ final class ClusterRules {
                                             ranges.get(i).cidr(),
                                             ranges.get(j).cidr(),
                                             ranges.get(j).path()),
-                            "give pods and services ranges of their own");
+                            "use separate ranges for Pods and Services");
                 }
             }
         }
@@ -52,9 +52,9 @@ final class ClusterRules {
                     add(
                             range.path(),
                             "cidr-overlap",
-                            "%s holds the address of host %s, %s"
+                            "%s contains the address of host %s (%s)"
                                     .formatted(range.cidr(), host.name(), host.address()),
-                            "take a range that holds no host");
+                            "choose a range that contains no host address");
                 }
             }
         }
@@ -76,7 +76,7 @@ final class ClusterRules {
                     "hosts",
                     "etcd-count",
                     members + " hosts have the role etcd",
-                    "give it to 1, 3, 5 or 7 hosts");
+                    "give the role to 1, 3, 5 or 7 hosts");
         }
     }
 
@@ -87,7 +87,7 @@ final class ClusterRules {
                     "hosts",
                     "no-control-plane",
                     "no host has the role control-plane",
-                    "give it to at least one host");
+                    "give the role to at least one host");
         }
     }
 
@@ -97,8 +97,11 @@ final class ClusterRules {
                 add(
                         "hosts",
                         "taint",
-                        "host " + host.name() + " is a worker too, but its taint keeps pods away",
-                        "leave out the taint or the role worker");
+                        "host "
+                                + host.name()
+                                + " is also a worker, but its taint prevents Pods from being"
+                                + " scheduled on it",
+                        "remove the taint or the role worker");
             }
         }
     }

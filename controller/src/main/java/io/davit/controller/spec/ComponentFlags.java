@@ -26,18 +26,20 @@ final class ComponentFlags {
     private static final Pattern FLAG =
             Pattern.compile("(?:--)?([A-Za-z0-9][A-Za-z0-9._-]*?)[+-]?(?:=(.*))?");
 
-    private static final String ETCD = "leave it out: it follows from the hosts with the role etcd";
-    private static final String PODS = "write spec.network.clusterCidrs";
-    private static final String SERVICES = "write spec.network.serviceCidrs";
-    private static final String NAME = "leave it out: a node is called as its host";
+    private static final String ETCD =
+            "remove it; Davit derives it from the hosts with the role etcd";
+    private static final String PODS = "use spec.network.clusterCidrs instead";
+    private static final String SERVICES = "use spec.network.serviceCidrs instead";
+    private static final String NAME = "remove it; a node always has the name of its host";
 
     private static final Map<String, Map<String, String>> OWNED =
             Map.of(
                     "kubelet-arg",
                     Map.of(
-                            "node-labels", "write it as labels of hosts and pools",
-                            "register-with-taints", "write it as taints of hosts and pools",
-                            "node-ip", "leave it out: it is the address of its host",
+                            "node-labels", "use the field labels of a host or pool instead",
+                            "register-with-taints",
+                                    "use the field taints of a host or pool instead",
+                            "node-ip", "remove it; Davit uses the host's address",
                             "hostname-override", NAME),
                     "kube-proxy-arg",
                     Map.of("hostname-override", NAME, "cluster-cidr", PODS),
@@ -48,7 +50,8 @@ final class ComponentFlags {
                             "etcd-certfile", ETCD,
                             "etcd-keyfile", ETCD,
                             "service-cluster-ip-range", SERVICES,
-                            "service-node-port-range", "write k3s.server.service-node-port-range"),
+                            "service-node-port-range",
+                                    "use k3s.server.service-node-port-range instead"),
                     "kube-controller-manager-arg",
                     Map.of("cluster-cidr", PODS, "service-cluster-ip-range", SERVICES));
 

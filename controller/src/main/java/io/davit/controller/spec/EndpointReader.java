@@ -72,7 +72,7 @@ final class EndpointReader {
             SpecReader.notYet(
                     address.place(),
                     address.path(),
-                    "virtual IPs of IPv6 networks",
+                    "IPv6 virtual IPs",
                     "write an IPv4 address",
                     problems);
             return false;
@@ -85,7 +85,7 @@ final class EndpointReader {
                 address.path(),
                 "virtual-ip",
                 "\"" + Names.printable(address.value()) + "\" is not an IPv4 address of a host",
-                "write a free address of the load balancers' network, like 198.18.0.100");
+                "write an unused address in the load balancers' subnet, such as 198.18.0.100");
         return false;
     }
 }

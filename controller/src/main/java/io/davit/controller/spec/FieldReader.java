@@ -346,6 +346,6 @@ final class FieldReader {
                         .formatted(
                                 shown,
                                 meant.map(it -> "; did you mean \"" + it + "\"?").orElse("")),
-                "known here: " + String.join(", ", known));
+                "valid keys: " + String.join(", ", known));
     }
 }

@@ -42,7 +42,7 @@ final class FilesOnNodes {
                     at.place(),
                     at.path(),
                     "file-in-the-way",
-                    path + " would be in the way: k3s is installed into empty folders",
+                    path + " is in a directory that must be empty when K3s is installed",
                     "put the file on the nodes as " + PLACE + path.substring(name));
         }
     }

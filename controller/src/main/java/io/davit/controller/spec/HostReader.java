@@ -71,7 +71,7 @@ final class HostReader {
                     fields.path(key),
                     "no-node",
                     "only control-plane hosts and workers are nodes and can have " + key,
-                    "leave them out, or give it the role worker");
+                    "remove the field, or give the host the role worker");
         }
     }
 
@@ -123,7 +123,7 @@ final class HostReader {
                     value.path(),
                     code,
                     what + " " + value.value() + " is already used in line " + first.line(),
-                    "give every host its own");
+                    "use a different value for each host");
             return false;
         }
         return true;
@@ -164,7 +164,7 @@ final class HostReader {
                     fields.path("roles"),
                     "no-roles",
                     "the host has no role",
-                    "give it one, or leave the host out");
+                    "add a role, or remove the host");
         }
         readAllRoles &= !problems.hasAt(fields.path("roles"));
         return roles;

@@ -60,9 +60,10 @@ final class K3sRules {
                         add(
                                 "loadBalancer.port",
                                 "port-conflict",
-                                "port %d of host %s is Traefik's, by k3s' servicelb"
+                                "port %d on host %s is used by Traefik through the K3s ServiceLB"
                                         .formatted(port, host.name()),
-                                "take another, like 8443, or write k3s.server.disable: [traefik]"));
+                                "choose another port, such as 8443, or set k3s.server.disable:"
+                                        + " [traefik]"));
     }
 
     private void check(
@@ -79,16 +80,21 @@ final class K3sRules {
                 add(
                         part + key,
                         "no-effect",
-                        "\"" + key + "\" concerns mirrored registries, and there is none",
-                        "name them in spec.registries.mirrors; \"*\": {} is all of them");
+                        "\""
+                                + key
+                                + "\" applies only to mirrored registries, but none is configured",
+                        "list the registries in spec.registries.mirrors; \"*\": {} selects all"
+                                + " registries");
             }
             if (OF_ONE_NODE.contains(key) && severalNodes) {
                 add(
                         part + key,
                         "one-node",
-                        "\"" + key + "\" is one node's own, but would be given to several",
-                        "leave it out; after the apply, write it into a file of its own in"
-                                + " /etc/rancher/k3s/config.yaml.d on that host, and restart k3s"
+                        "\""
+                                + key
+                                + "\" is specific to one node, but would be set on several nodes",
+                        "remove it; after the apply, set it in a separate file in"
+                                + " /etc/rancher/k3s/config.yaml.d on that host, and restart K3s"
                                 + " there");
             }
         });
@@ -100,14 +106,14 @@ final class K3sRules {
                     path,
                     "no-effect",
                     "\"" + key + "\" is given, but cni is none",
-                    "leave it out, or write \"cni: flannel\"");
+                    "remove it, or write \"cni: flannel\"");
         }
         if (key.equals("disable-network-policy") && !isTrue(value)) {
             add(
                     path,
                     "owned-key",
-                    "\"disable-network-policy\" follows from \"cni: none\"",
-                    "leave it out");
+                    "\"disable-network-policy\" is already implied by \"cni: none\"",
+                    "remove it");
         }
     }
 

@@ -66,7 +66,7 @@ final class K3sValues {
                     "system-default-registry",
                             new Form(
                                     "[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[a-z0-9._/-]+)?",
-                                    "how images name a registry",
+                                    "a registry host name",
                                     "registry.example.test:5000"),
                     "v", new Form("[0-9]{1,2}", "a level", "2"),
                     "write-kubeconfig-mode", new Form("0?[0-7]{3}", "a mode", "\"0640\""));
@@ -107,7 +107,10 @@ final class K3sValues {
      */
     void check(String key, List<Found<String>> values, Found<?> whole) {
         if (values.size() != 1 && !isList(key)) {
-            add(whole, "k3s key \"" + key + "\" has one value, not a list", "write one value");
+            add(
+                    whole,
+                    "K3s key \"" + key + "\" takes a single value, not a list",
+                    "write one value");
             return;
         }
         if (key.endsWith("-arg")) {
@@ -137,10 +140,12 @@ final class K3sValues {
         } else if (CHOICES.containsKey(key) && !CHOICES.get(key).contains(text)) {
             add(
                     value,
-                    "k3s does not know " + shown + Nearest.hint(text, CHOICES.get(key)),
+                    "K3s does not support the value "
+                            + shown
+                            + Nearest.hint(text, CHOICES.get(key)),
                     "one of " + String.join(", ", CHOICES.get(key)));
         } else if (key.equals("secrets-encryption") && !goTruth(text).orElse(false)) {
-            add(value, "secrets are always encrypted", "leave it out, or write true");
+            add(value, "secrets are always encrypted", "remove it, or write true");
         } else if (key.equals("cluster-domain") && !Names.isDnsName(text)) {
             add(value, shown + " is not a DNS name", "write it like cluster.local");
         } else if (key.equals("disable")) {
@@ -167,7 +172,7 @@ final class K3sValues {
         if (!COMPONENTS.contains(name) && meant.isPresent()) {
             add(
                     at,
-                    "k3s brings no \"%s\"; did you mean \"%s\"?"
+                    "K3s has no packaged component \"%s\"; did you mean \"%s\"?"
                             .formatted(Names.printable(name), meant.get()),
                     "one of " + String.join(", ", COMPONENTS));
         }

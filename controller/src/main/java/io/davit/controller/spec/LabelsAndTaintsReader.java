@@ -36,17 +36,18 @@ final class LabelsAndTaintsReader {
                         value.place(),
                         value.path(),
                         "reserved-label",
-                        "label \"%s\" is Kubernetes' own: the kubelet sets it, or stops at it"
+                        "label \"%s\" is reserved by Kubernetes: the kubelet either sets it itself or refuses to start with it"
                                 .formatted(Names.printable(key)),
-                        "set it with kubectl, once the node is there");
+                        "set it with kubectl after the node has joined");
             } else if (!isKey(key) || !LABEL_VALUE.matcher(value.value()).matches()) {
                 problems.add(
                         value.place(),
                         value.path(),
                         "label",
-                        "\"%s\" is not a Kubernetes label"
+                        "\"%s\" is not a valid Kubernetes label"
                                 .formatted(Names.printable(key + "=" + value.value())),
-                        "at most 63 of A-Z, a-z, 0-9, -, _ and . on each side");
+                        "use at most 63 characters from A-Z, a-z, 0-9, -, _ and . for the name and"
+                                + " for the value");
             } else {
                 labels.put(key, value.value());
             }
@@ -95,7 +96,9 @@ final class LabelsAndTaintsReader {
             if (!good || match.group(1).startsWith("node.kubernetes.io/")) {
                 add(
                         text,
-                        "\"" + Names.printable(text.value()) + "\" is not a taint that can be set",
+                        "\""
+                                + Names.printable(text.value())
+                                + "\" is not a valid taint, or is reserved",
                         "write KEY=VALUE:EFFECT with NoSchedule, PreferNoSchedule or NoExecute");
                 continue;
             }
@@ -104,9 +107,9 @@ final class LabelsAndTaintsReader {
             if (other != null && !other.equals(taint)) {
                 add(
                         text,
-                        "a node cannot have both %s and %s: they differ in the value alone"
+                        "a node cannot have both %s and %s: they have the same key and effect"
                                 .formatted(other, taint),
-                        "keep one of them, or give them keys of their own");
+                        "keep one of them, or use different keys");
             }
         }
         return List.copyOf(taints.values());

@@ -39,7 +39,7 @@ final class NetworkReader {
                     backend.get().path(),
                     "wrong-value",
                     "flannelBackend is given, but cni is none",
-                    "leave flannelBackend out, or write \"cni: flannel\"");
+                    "remove flannelBackend, or write \"cni: flannel\"");
         }
         var clusterCidrs = cidrs(fields.texts("clusterCidrs"), 8, DEFAULT.clusterCidrs());
         // Before 1.34 the API server refuses more than 2^20 Service addresses
@@ -105,9 +105,9 @@ final class NetworkReader {
                                 .formatted(
                                         Names.printable(text.value()),
                                         range.isPresent()
-                                                ? "too large or too small a range"
+                                                ? "too large or too small"
                                                 : "not a range of IPv4 addresses"),
-                        "write its first address and a prefix from %d to 28: 198.19.0.0/17"
+                        "write the network address and a prefix length from %d to 28, such as 198.19.0.0/17"
                                 .formatted(largest));
             } else {
                 cidrs.add(text.value());

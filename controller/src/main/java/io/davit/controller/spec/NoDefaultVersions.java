@@ -7,7 +7,7 @@ import java.util.Optional;
 /** Nobody to ask. */
 final class NoDefaultVersions implements DefaultVersions {
 
-    private static final String NOBODY = "nobody is asked for one";
+    private static final String NOBODY = "no source of versions is configured";
 
     @Override
     public Choice<K3sVersion> k3s(String cluster, String channel) {

@@ -38,7 +38,7 @@ public final class OfflineVersions implements DefaultVersions {
     @Override
     public Publication publication(String cluster, K3sVersion version) {
         notChecked.add("whether K3s " + version + " is published");
-        return new CannotTell("nobody is asked");
+        return new CannotTell("the check needs a controller");
     }
 
     @Override
@@ -50,8 +50,8 @@ public final class OfflineVersions implements DefaultVersions {
     public List<String> notChecked() {
         var all = new ArrayList<>(notChecked);
         all.add("whether other clusters have the same hosts or virtual IP");
-        all.add("what an accepted spec of this cluster does not let change");
-        all.add("the hosts themselves");
+        all.add("whether the spec changes fields that are fixed for an existing cluster");
+        all.add("the state of the hosts");
         return all;
     }
 }

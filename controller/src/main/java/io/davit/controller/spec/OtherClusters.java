@@ -51,7 +51,7 @@ public final class OtherClusters {
                             path,
                             "other-cluster",
                             host.address() + " is " + named("host " + theirs.name(), other, seen),
-                            "a host is in one cluster; take another machine");
+                            "a host can belong to only one cluster; use another machine");
                 }
             }
             if (other.endpoint().virtualIp().equals(java.util.Optional.of(host.address()))) {
@@ -60,7 +60,7 @@ public final class OtherClusters {
                         path,
                         "other-cluster",
                         host.address() + " is " + named("the virtual IP", other, seen),
-                        "give the machine an address of its own");
+                        "give the machine a different address");
             }
         }
         spec.endpoint()
@@ -84,7 +84,7 @@ public final class OtherClusters {
                                     host.map(h -> "host " + h.name()).orElse("the virtual IP"),
                                     other,
                                     seen),
-                    "take a free address of the load balancers' network");
+                    "choose an unused address in the load balancers' subnet");
         }
     }
 }

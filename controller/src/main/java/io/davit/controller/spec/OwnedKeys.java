@@ -11,14 +11,13 @@ import java.util.TreeMap;
  */
 final class OwnedKeys {
 
-    private static final String TOKENS = "leave it out: Davit makes the tokens";
-    private static final String ETCD = "leave it out: etcd runs on the hosts with the role etcd";
-    private static final String PORTS =
-            "leave it out: servers listen on port 6443 of every address";
-    private static final String PARTS = "leave it out: every server runs all of them";
+    private static final String TOKENS = "remove it; Davit generates the tokens";
+    private static final String ETCD = "remove it; etcd runs on the hosts with the role etcd";
+    private static final String PORTS = "remove it; servers listen on port 6443 on all addresses";
+    private static final String PARTS = "remove it; every server runs all control-plane components";
     private static final String PLACES =
-            "leave it out: the places are fixed; a disk of its own is mounted at /var/lib/rancher";
-    private static final String SECRETS = "leave it out: a spec is no place for secrets";
+            "remove it; the paths are fixed, so mount a dedicated disk at /var/lib/rancher instead";
+    private static final String SECRETS = "remove it; a spec must not contain secrets";
 
     private static final Map<String, String> INSTEAD =
             new TreeMap<>(
@@ -30,7 +29,7 @@ final class OwnedKeys {
                             Map.entry("cluster-secret", TOKENS),
                             Map.entry(
                                     "server",
-                                    "leave it out: workers find the servers by spec.endpoint"),
+                                    "remove it; workers reach the servers through spec.endpoint"),
                             Map.entry("cluster-init", ETCD),
                             Map.entry("cluster-reset", ETCD),
                             Map.entry("cluster-reset-restore-path", ETCD),
@@ -40,26 +39,33 @@ final class OwnedKeys {
                             Map.entry("datastore-keyfile", ETCD),
                             Map.entry("disable-etcd", ETCD),
                             Map.entry("kine-tls", ETCD),
-                            Map.entry("node-name", "leave it out: a node is called as its host"),
-                            Map.entry("with-node-id", "leave it out: a node is called as its host"),
-                            Map.entry("node-ip", "leave it out: it is the address of its host"),
-                            Map.entry("node-label", "write it as labels of hosts and pools"),
-                            Map.entry("node-taint", "write it as taints of hosts and pools"),
-                            Map.entry("cluster-cidr", "write spec.network.clusterCidrs"),
-                            Map.entry("service-cidr", "write spec.network.serviceCidrs"),
+                            Map.entry(
+                                    "node-name",
+                                    "remove it; a node always has the name of its host"),
+                            Map.entry(
+                                    "with-node-id",
+                                    "remove it; a node always has the name of its host"),
+                            Map.entry("node-ip", "remove it; Davit uses the host's address"),
+                            Map.entry(
+                                    "node-label", "use the field labels of a host or pool instead"),
+                            Map.entry(
+                                    "node-taint", "use the field taints of a host or pool instead"),
+                            Map.entry("cluster-cidr", "use spec.network.clusterCidrs instead"),
+                            Map.entry("service-cidr", "use spec.network.serviceCidrs instead"),
                             Map.entry(
                                     "cluster-dns",
-                                    "leave it out: it is the tenth address of"
+                                    "remove it; Davit uses the tenth address of"
                                             + " spec.network.serviceCidrs"),
                             Map.entry(
                                     "flannel-backend",
-                                    "write spec.network.flannelBackend, or \"cni: none\" there"),
+                                    "use spec.network.flannelBackend instead, or set \"cni: none\""
+                                            + " in spec.network"),
                             Map.entry("no-flannel", "write \"cni: none\" in spec.network"),
-                            Map.entry("no-deploy", "write disable"),
-                            Map.entry("private-registry", "write spec.registries"),
+                            Map.entry("no-deploy", "use the key disable instead"),
+                            Map.entry("private-registry", "use spec.registries instead"),
                             Map.entry(
                                     "write-kubeconfig",
-                                    "leave it out: davit kubeconfig writes one anywhere"),
+                                    "remove it; use `davit kubeconfig` to write a kubeconfig"),
                             Map.entry("bind-address", PORTS),
                             Map.entry("https-listen-port", PORTS),
                             Map.entry("advertise-address", PORTS),
@@ -67,10 +73,12 @@ final class OwnedKeys {
                             Map.entry("disable-agent", PARTS),
                             Map.entry("disable-apiserver", PARTS),
                             Map.entry("disable-controller-manager", PARTS),
-                            Map.entry("disable-selinux", "write selinux"),
-                            Map.entry("rootless", "leave it out: k3s runs as root"),
-                            Map.entry("log", "leave it out: the log is in the journal"),
-                            Map.entry("alsologtostderr", "leave it out: the log is in the journal"),
+                            Map.entry("disable-selinux", "use the key selinux instead"),
+                            Map.entry("rootless", "remove it; K3s runs as root"),
+                            Map.entry("log", "remove it; K3s logs to the systemd journal"),
+                            Map.entry(
+                                    "alsologtostderr",
+                                    "remove it; K3s logs to the systemd journal"),
                             Map.entry("config", PLACES),
                             Map.entry("data-dir", PLACES),
                             Map.entry("default-local-storage-path", PLACES),
@@ -88,8 +96,8 @@ final class OwnedKeys {
     static Optional<String> instead(String key) {
         if (key.startsWith("etcd-")) {
             return Optional.of(
-                    "leave it out: k3s' own etcd does not run; see spec.etcd and davit etcd"
-                            + " snapshot");
+                    "remove it; Davit does not use the embedded etcd of K3s; see spec.etcd and"
+                            + " `davit etcd snapshot`");
         }
         return Optional.ofNullable(INSTEAD.get(key));
     }

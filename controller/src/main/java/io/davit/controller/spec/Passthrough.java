@@ -43,7 +43,7 @@ final class Passthrough {
                                 found.place(),
                                 found.path(),
                                 "owned-key",
-                                "k3s key \"%s\" is set by Davit itself"
+                                "K3s key \"%s\" is set by Davit itself"
                                         .formatted(Names.printable(key)),
                                 instead.get());
                     } else if (version.isPresent()
@@ -96,10 +96,12 @@ final class Passthrough {
                                         ? ""
                                         : Nearest.hint(key, keys.keys(version.toString(), kind))),
                 elsewhere
-                        ? "write it in k3s." + other
+                        ? "move it to k3s." + other
                         : key.endsWith("+")
-                                ? "write it without \"+\": lists of agent and server are joined"
-                                : "an unknown key stops k3s; see the reference of this version");
+                                ? "remove the \"+\"; Davit already merges the lists in k3s.agent"
+                                        + " and k3s.server"
+                                : "correct or remove it, because K3s does not start with an unknown"
+                                        + " key; see the K3s reference for this version");
     }
 
     private static boolean writable(Value value, ProblemList problems) {

@@ -47,9 +47,9 @@ final class PodRanges {
                     places.of(path),
                     path,
                     "pod-range",
-                    "%s has room for %d nodes with a /%d each, and there may be %d"
+                    "%s is large enough for %d nodes with a /%d each, but the spec allows up to %d nodes"
                             .formatted(range, room, mask, nodes),
-                    "take a range of /%d or larger now, it is fixed later; or fewer in the pools"
+                    "use a range of /%d or larger (it cannot be changed later), or lower max in the pools"
                             .formatted(mask - (64 - Long.numberOfLeadingZeros(nodes - 1))));
         }
     }

@@ -54,8 +54,8 @@ public final class PoolMembers {
                         read.places().of("pools"),
                         "pools",
                         "pool-members",
-                        "pool " + name + " cannot go: it has " + named(there),
-                        "remove them first (davit hosts remove NAME), or keep the pool");
+                        "cannot remove pool " + name + ": it still has " + named(there),
+                        "remove the hosts first with `davit hosts remove NAME`, or keep the pool");
             }
         });
         for (int i = 0; i < spec.pools().size(); i++) {
@@ -77,9 +77,10 @@ public final class PoolMembers {
                     read.places().of(path),
                     path,
                     "pool-members",
-                    "pool %s cannot have at most %d hosts: it has %s"
+                    "cannot lower max of pool %s to %d: it has %s"
                             .formatted(pool.name(), pool.max(), named(there)),
-                    "remove some first (davit hosts remove NAME), or write at least "
+                    "remove some hosts first with `davit hosts remove NAME`, or set max to at least"
+                            + " "
                             + there.size());
         }
     }
@@ -100,8 +101,9 @@ public final class PoolMembers {
                                         name ? host.name() : host.address(),
                                         name ? "a member" : "the address of " + member.name(),
                                         member.pool().orElseThrow()),
-                        "take another, or remove that host first: davit hosts remove "
-                                + member.name());
+                        "choose another value, or first run `davit hosts remove "
+                                + member.name()
+                                + "`");
             }
         }
     }

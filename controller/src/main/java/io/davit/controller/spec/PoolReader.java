@@ -50,7 +50,9 @@ final class PoolReader {
             add(
                     name,
                     "name-grammar",
-                    "pool name \"" + Names.printable(name.value()) + "\" does not fit node names",
+                    "pool name \""
+                            + Names.printable(name.value())
+                            + "\" cannot be used in node names",
                     "use at most 54 of a-z, 0-9 and -, starting and ending with a letter or digit;"
                             + " a node is called NAME-XXXXXXXX");
             return false;
@@ -61,7 +63,7 @@ final class PoolReader {
                     name,
                     "duplicate-name",
                     "pool name " + name.value() + " is already used in line " + first.line(),
-                    "give every pool its own");
+                    "use a different name for each pool");
         }
         return first == null;
     }
@@ -71,8 +73,8 @@ final class PoolReader {
             add(
                     role,
                     "pool-role",
-                    "a pool of \"" + Names.printable(role.value()) + "\" cannot be",
-                    "write \"role: worker\"; other hosts stand in the spec by name");
+                    "a pool cannot have the role \"" + Names.printable(role.value()) + "\"",
+                    "write \"role: worker\"; list hosts with other roles in spec.hosts");
         }
     }
 
@@ -82,7 +84,7 @@ final class PoolReader {
             add(
                     max,
                     "pool-max",
-                    "a pool of at most " + max.value() + " hosts cannot be",
+                    "the pool size " + max.value() + " is out of range",
                     "write a number from 1 to " + MOST);
         }
         return good;

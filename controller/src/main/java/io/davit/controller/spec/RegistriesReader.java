@@ -82,9 +82,10 @@ final class RegistriesReader {
             add(
                     mirror,
                     "registry",
-                    "no image comes from \"%s\": without a dot or a port it is a part of docker.io"
+                    "\"%s\" is not a registry host: a name without a dot or a port refers to docker.io"
                             .formatted(name),
-                    "write the registry as images name it, like registry.example.test");
+                    "write the registry as it appears in image names, such as"
+                            + " registry.example.test");
         }
     }
 
@@ -98,14 +99,16 @@ final class RegistriesReader {
                         endpoint.place(),
                         endpoint.path(),
                         "registry-url",
-                        "\"" + Names.printable(endpoint.value()) + "\" is not a registry's URL",
+                        "\"" + Names.printable(endpoint.value()) + "\" is not a valid registry URL",
                         "write it like https://mirror.example.test:5000, without user or password");
             } else if (endpoints.contains(url)) {
                 problems.add(
                         endpoint.place(),
                         endpoint.path(),
                         "registry-url",
-                        url + " is given twice, with which containerd reads none of them",
+                        url
+                                + " is given twice, so containerd would ignore all endpoints of"
+                                + " this registry",
                         "keep one of them");
             }
             endpoints.add(url);
@@ -130,8 +133,8 @@ final class RegistriesReader {
                                 replacement.place(),
                                 path,
                                 "rewrite",
-                                "k3s hands \\ and \" to containerd as they are, which then reads"
-                                        + " nothing of this registry",
+                                "K3s does not escape \\ and \" for containerd, which would then"
+                                        + " ignore this registry's configuration",
                                 "write [.] for \\. and [0-9] for \\d");
                     } else if (wrong.isEmpty()) {
                         rewrites.put(pattern, replacement.value());
@@ -142,7 +145,7 @@ final class RegistriesReader {
                                 "rewrite",
                                 "\"%s\" is not a regular expression: %s"
                                         .formatted(Names.printable(pattern), wrong.get()),
-                                "mend the expression");
+                                "correct the expression");
                     }
                 });
         fields.end();
@@ -157,7 +160,7 @@ final class RegistriesReader {
             return Optional.of(e.getDescription());
         }
         return GoExpressions.foreign(pattern)
-                .map(part -> "k3s does not know \"" + Names.printable(part) + "\"");
+                .map(part -> "K3s does not support \"" + Names.printable(part) + "\"");
     }
 
     /** One without anything counts: with it what "*" says is not for this registry. */
@@ -169,7 +172,7 @@ final class RegistriesReader {
                                 fields.path("auth"),
                                 "not-yet",
                                 "a spec must not contain passwords",
-                                "leave it out, and give Pods an imagePullSecret"));
+                                "remove it, and give the Pods an imagePullSecret"));
         var tls = fields.section("tls").map(this::tls);
         fields.end();
         return tls.orElse(RegistryTls.DEFAULT);
@@ -185,7 +188,7 @@ final class RegistriesReader {
                     fields,
                     "missing",
                     "one of cert_file and key_file is missing",
-                    "write both, or none");
+                    "set both, or neither");
         }
         fields.end();
         return new RegistryTls(
@@ -207,8 +210,8 @@ final class RegistriesReader {
                     "path",
                     "\""
                             + Names.printable(file.value())
-                            + "\" is not a path of a file on the nodes",
-                    "write it whole, like /etc/ssl/registry-ca.pem");
+                            + "\" is not a valid path to a file on the nodes",
+                    "write an absolute path, such as /etc/ssl/registry-ca.pem");
         }
         return good;
     }

@@ -39,7 +39,7 @@ final class SnapshotReader {
                     found.place(),
                     found.path(),
                     "snapshot-number",
-                    "%d snapshots cannot be kept".formatted(found.value()),
+                    "the number of snapshots to keep (%d) is out of range".formatted(found.value()),
                     "write a number from 1 to " + MOST);
         }
         return good;

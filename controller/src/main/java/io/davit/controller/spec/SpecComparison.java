@@ -88,9 +88,9 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
                     place,
                     path,
                     "address",
-                    "%s would change from %s to %s, and a machine keeps its address"
+                    "%s would change from %s to %s, but the address of a machine cannot change"
                             .formatted(path, old, now),
-                    "keep %s; or, where another machine takes its place, apply with --replace %s"
+                    "keep %s; if another machine replaces this one, apply with --replace %s"
                             .formatted(old, path.substring("hosts[".length(), path.indexOf(']'))));
             return;
         }
@@ -112,10 +112,11 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
                     place,
                     path,
                     "port-moves",
-                    "the load balancers' port would move from %s to %s, which nobody wrote: one of them is beside a server now, or no more"
+                    "the default load balancer port would change from %s to %s, because it depends on whether a load balancer shares a host with a server"
                             .formatted(old, now),
-                    ("keep their hosts apart as before, or write loadBalancer.port: %s; workers"
-                                    + " restart for another port, and kubeconfigs are taken anew")
+                    ("keep these roles on the same hosts as before, or set loadBalancer.port: %s;"
+                         + " changing the port restarts K3s on the workers and requires new"
+                         + " kubeconfigs")
                             .formatted(now));
         }
     }

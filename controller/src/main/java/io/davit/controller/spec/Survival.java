@@ -75,7 +75,7 @@ public record Survival(SortedSet<String> lost, List<Part> parts) {
                 new Part(
                         "etcd",
                         etcd,
-                        "%d of %d members, %d are needed".formatted(votes, members, quorum)));
+                        "%d of %d members, %d required".formatted(votes, members, quorum)));
         parts.add(
                 new Part(
                         "API",
@@ -96,7 +96,7 @@ public record Survival(SortedSet<String> lost, List<Part> parts) {
     private static Part endpoint(ClusterSpec spec, Counts all, Counts lost, boolean api) {
         int balancers = all.of(Role.LOAD_BALANCER);
         if (balancers == 0) {
-            return new Part("endpoint", api, "that of the servers themselves");
+            return new Part("endpoint", api, "the servers' own address");
         }
         int left = balancers - lost.of(Role.LOAD_BALANCER);
         String of = "%d of %d load balancers".formatted(left, balancers);
@@ -107,7 +107,10 @@ public record Survival(SortedSet<String> lost, List<Part> parts) {
         return new Part(
                 "endpoint",
                 api,
-                of + (byName && left < balancers ? "; its name must not lead to lost ones" : ""));
+                of
+                        + (byName && left < balancers
+                                ? "; the endpoint's DNS name must not resolve to the lost ones"
+                                : ""));
     }
 
     /** Those that stop. */

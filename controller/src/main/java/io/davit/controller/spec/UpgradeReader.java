@@ -65,7 +65,7 @@ final class UpgradeReader {
                     found.place(),
                     found.path(),
                     "upgrade-batch",
-                    "%d workers cannot restart together".formatted(found.value()),
+                    "a batch size of %d workers is out of range".formatted(found.value()),
                     "write a number from 1 to " + UpgradeSettings.MOST_TOGETHER);
         }
         return good;
@@ -82,7 +82,7 @@ final class UpgradeReader {
                                 found,
                                 "upgrade-canary",
                                 "host whose only role is worker",
-                                "name one, or leave canary out"));
+                                "name such a host, or remove canary"));
     }
 
     private Optional<UpgradeStage> stage(Found<String> found) {
@@ -198,7 +198,7 @@ final class UpgradeReader {
                         item.path(),
                         "upgrade-check",
                         check.get() + " is checked twice",
-                        "take one of them out");
+                        "remove one of them");
             }
         }
         return List.copyOf(checks.values());

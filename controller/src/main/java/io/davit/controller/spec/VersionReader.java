@@ -131,8 +131,8 @@ final class VersionReader {
                             "unknown-k3s-version",
                             "K3s " + version + " is not published in " + not.place(),
                             not.nearest().isEmpty()
-                                    ? "write one that is; davit versions lists them"
-                                    : "nearest are %s; davit versions lists more"
+                                    ? "choose a published version; `davit versions` lists them"
+                                    : "the closest versions are %s; `davit versions` lists more"
                                             .formatted(
                                                     not.nearest().stream()
                                                             .map(K3sVersion::toString)

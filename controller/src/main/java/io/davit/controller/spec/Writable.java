@@ -26,8 +26,8 @@ final class Writable {
                     place,
                     path,
                     code,
-                    "\"" + Names.printable(text) + "\" has a character that cannot be written",
-                    "leave out control characters, line breaks and those beyond U+FFFF");
+                    "\"" + Names.printable(text) + "\" contains an unsupported character",
+                    "remove control characters, line breaks and characters above U+FFFF");
             return false;
         }
     }

@@ -76,7 +76,10 @@ final class YamlNodes {
     private YamlTree node(NodeEvent event, int depth) throws Unreadable {
         if (depth > MAX_DEPTH) {
             throw refusal(
-                    place(event), "too-deep", "nested deeper than " + MAX_DEPTH, "make it flatter");
+                    place(event),
+                    "too-deep",
+                    "the YAML is nested deeper than " + MAX_DEPTH + " levels",
+                    "reduce the nesting");
         }
         if (event instanceof AliasEvent alias) {
             return resolve(alias);

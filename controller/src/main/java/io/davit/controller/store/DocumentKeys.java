@@ -13,7 +13,9 @@ final class DocumentKeys {
     static void check(String key) {
         if (key.length() > LONGEST || !KEY.matcher(key).matches()) {
             throw new IllegalArgumentException(
-                    "cannot use key \"" + key + "\": want segments of [a-z0-9._-] between slashes");
+                    "invalid key \""
+                            + key
+                            + "\": expected segments of [a-z0-9._-] separated by slashes");
         }
     }
 

@@ -30,7 +30,7 @@ public final class KeyFile {
     public static void create(Path file, SecureRandom random, Optional<Ownership> owner)
             throws IOException {
         if (Files.exists(file)) {
-            throw new IOException("cannot create key file " + file + ": it exists already");
+            throw new IOException("cannot create key file " + file + ": it already exists");
         }
         byte[] id = new byte[4];
         random.nextBytes(id);
@@ -63,7 +63,10 @@ public final class KeyFile {
         String[] parts = new String(content, StandardCharsets.US_ASCII).strip().split(" ", -1);
         if (parts.length != 3 || !parts[0].equals(FORM) || !parts[1].matches("[0-9a-f]{8}")) {
             throw new IOException(
-                    "cannot read key file " + file + ": it is not one line of " + FORM);
+                    "cannot read key file "
+                            + file
+                            + ": expected a single line in the format "
+                            + FORM);
         }
         try {
             return new Sealer(parts[1], Secret.of(Base64.getDecoder().decode(parts[2])), random);

@@ -30,7 +30,7 @@ public final class Sealer {
      */
     public Sealer(String keyId, Secret key, SecureRandom random) {
         if (key.length() != 32) {
-            throw new IllegalArgumentException("cannot seal: the key does not have 32 bytes");
+            throw new IllegalArgumentException("cannot encrypt: the key is not 32 bytes long");
         }
         this.keyId = keyId;
         this.key = key;
@@ -50,7 +50,7 @@ public final class Sealer {
             var base64 = Base64.getEncoder();
             return new Sealed(keyId, base64.encodeToString(nonce), base64.encodeToString(sealed));
         } catch (GeneralSecurityException e) {
-            throw new StoreException("cannot seal " + recordId, e);
+            throw new StoreException("cannot encrypt " + recordId, e);
         }
     }
 
@@ -62,7 +62,7 @@ public final class Sealer {
     public Secret open(String recordId, Sealed sealed) {
         if (!sealed.keyId().equals(keyId)) {
             throw new StoreException(
-                    "cannot open %s: it is sealed by key %s, the key file holds key %s"
+                    "cannot decrypt %s: it was encrypted with key %s, but the key file contains key %s"
                             .formatted(recordId, sealed.keyId(), keyId));
         }
         try {
@@ -72,7 +72,9 @@ public final class Sealer {
                             .doFinal(base64.decode(sealed.ciphertext())));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new StoreException(
-                    "cannot open " + recordId + ": it was changed, or belongs to another record",
+                    "cannot decrypt "
+                            + recordId
+                            + ": it was modified, or belongs to another record",
                     e);
         }
     }

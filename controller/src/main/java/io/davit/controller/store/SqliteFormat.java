@@ -69,7 +69,7 @@ final class SqliteFormat {
             return copy;
         } catch (UnknownFormatException e) {
             throw refusal(
-                    "no Davit release wrote it: " + e.getMessage(),
+                    "it was not written by a Davit release: " + e.getMessage(),
                     "Run the build that wrote it, or restore a backup of a release");
         }
     }
@@ -111,7 +111,7 @@ final class SqliteFormat {
             AtomicFiles.syncDirectory(copy.toAbsolutePath().resolveSibling("."));
         } catch (IOException | StoreException e) {
             throw refusal(
-                    "it must be copied to %s before its migration, which failed: %s"
+                    "it must be backed up to %s before its migration, and the copy failed: %s"
                             .formatted(copy, e.getMessage()),
                     "Check the free space and the permissions of that directory");
         } finally {

@@ -46,7 +46,7 @@ public final class StateFolder {
             throws IOException {
         if (Files.exists(database.resolveSibling(SqliteStore.LOG_NAME))) {
             throw new IOException(
-                    "cannot put a state into %s: SQLite could not finish it in %s; is there room?"
+                    "cannot write the state to %s: SQLite could not finish writing it in %s; check the free disk space"
                             .formatted(folder, database.getParent()));
         }
         make(folder.toAbsolutePath());

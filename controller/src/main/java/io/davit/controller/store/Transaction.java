@@ -91,7 +91,7 @@ public final class Transaction implements Reads {
     public <T> void add(Table<T> table, String id, T value) {
         if (find(table, id).isPresent()) {
             throw new IllegalStateException(
-                    "cannot add " + table.name() + " " + id + ": it exists already");
+                    "cannot add " + table.name() + " " + id + ": it already exists");
         }
         put(table, id, value);
     }

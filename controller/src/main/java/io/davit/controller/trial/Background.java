@@ -76,7 +76,7 @@ final class Background {
         try {
             if (!process.waitFor(deadline.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new IOException(
-                        "%s took more than %d s".formatted(argv.getFirst(), deadline.toSeconds()));
+                        "%s timed out after %d s".formatted(argv.getFirst(), deadline.toSeconds()));
             }
             if (process.exitValue() != 0) {
                 throw new IOException(argv.getFirst() + ": " + lastWord(argv.getFirst()));
@@ -119,7 +119,7 @@ final class Background {
                             .filter(line ->
                                     line.startsWith("panic: ") || line.startsWith("Error: "))
                             .findFirst()
-                            .orElse(said.isEmpty() ? "it says nothing" : said.getLast());
+                            .orElse(said.isEmpty() ? "no output" : said.getLast());
             return Names.printable(why);
         }
     }

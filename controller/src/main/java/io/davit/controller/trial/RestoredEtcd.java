@@ -105,10 +105,10 @@ final class RestoredEtcd implements AutoCloseable {
                         answer.path("count").asLong(0));
             } catch (IOException e) {
                 if (!server.isAlive()) {
-                    throw new IOException("etcd ended: " + programs.lastWord("etcd"), e);
+                    throw new IOException("etcd exited: " + programs.lastWord("etcd"), e);
                 }
                 if (System.nanoTime() - end > 0) {
-                    throw new IOException("etcd does not serve: " + e.getMessage(), e);
+                    throw new IOException("etcd does not respond: " + e.getMessage(), e);
                 }
             }
             Thread.sleep(BETWEEN_QUESTIONS_MILLIS);
@@ -132,7 +132,7 @@ final class RestoredEtcd implements AutoCloseable {
         try {
             return JSON.readTree(programs.run(ANSWER, argv));
         } catch (JacksonException e) {
-            throw new IOException("etcdctl answered no JSON", e);
+            throw new IOException("the output of etcdctl is not JSON", e);
         }
     }
 

@@ -137,7 +137,7 @@ public final class TrialRestores implements AutoCloseable {
         try {
             RestoredEtcd.Content found = restore(snapshot);
             LOG.info(
-                    "snapshot {} of cluster {} can be restored: revision {}, {} keys",
+                    "test restore of snapshot {} of cluster {} succeeded: revision {}, {} keys",
                     snapshot.name(),
                     snapshot.cluster(),
                     found.revision(),
@@ -145,7 +145,7 @@ public final class TrialRestores implements AutoCloseable {
         } catch (IOException | StoreException | UncheckedIOException e) {
             problem = String.valueOf(e.getMessage());
             LOG.error(
-                    "snapshot {} of cluster {} could not be restored for trial: {}",
+                    "test restore of snapshot {} of cluster {} failed: {}",
                     snapshot.name(),
                     snapshot.cluster(),
                     problem);
@@ -161,7 +161,8 @@ public final class TrialRestores implements AutoCloseable {
         Path folder = settings.folder();
         Optional<String> against = OwnFolder.make(folder);
         if (against.isPresent()) {
-            throw new IOException("cannot work in %s: %s".formatted(folder, against.get()));
+            throw new IOException(
+                    "cannot use %s as a working directory: %s".formatted(folder, against.get()));
         }
         empty();
         Path inside = folder.resolve("etcd");
@@ -199,13 +200,14 @@ public final class TrialRestores implements AutoCloseable {
         long noted = snapshot.content().revision();
         if (found.revision() < noted || found.keys() == 0) {
             throw new IOException(
-                    "it has revision %d and %d keys; revision %d was noted when it was taken"
+                    "the restored data has revision %d and %d keys, but the snapshot was taken at revision %d"
                             .formatted(found.revision(), found.keys(), noted));
         }
         var opened = bootstrapKeys.apply(snapshot.cluster());
         if (!bootstrap.isEmpty() && bootstrap.stream().noneMatch(opened::contains)) {
             throw new IOException(
-                    "what K3s' servers share opens with no token that this controller has");
+                    "none of this controller's tokens decrypts the K3s bootstrap data in the"
+                            + " snapshot");
         }
     }
 

@@ -108,7 +108,7 @@ public final class AuthorityRotation {
             } else if (host.state() == HostState.PENDING
                     && host.pendingUntil().filter(clock.instant()::isBefore).isPresent()
                     && knowsOnlyTheOther(generations, host.enrolledAt())) {
-                waiting.add(named(host) + ", which waits for approval");
+                waiting.add(named(host) + ", which is waiting for approval");
             }
         }
         for (Operators.Known known : operators.list()) {
@@ -156,8 +156,8 @@ public final class AuthorityRotation {
                 actor,
                 "Rotate",
                 now -> !now.rotates(),
-                "cannot replace the authorities: a rotation is under way",
-                "davit ca finish ends" + " it, davit ca back has the ones before sign again",
+                "cannot rotate the CAs: a rotation is already in progress",
+                "complete it with `davit ca finish`, or roll it back with `davit ca back`",
                 pki::rotate);
     }
 
@@ -167,9 +167,9 @@ public final class AuthorityRotation {
                 actor,
                 "GoBack",
                 Generations::rotates,
-                "cannot go back: no rotation is under way, and what a finished one has replaced is"
-                        + " gone",
-                "davit ca rotate makes others",
+                "cannot roll back: no rotation is in progress, and finishing a rotation deletes the"
+                        + " old CAs",
+                "to create new CAs, run `davit ca rotate`",
                 pki::goBack);
     }
 
@@ -183,19 +183,20 @@ public final class AuthorityRotation {
         if (!waiting.isEmpty()) {
             throw Answers.refusal(
                     Status.FAILED_PRECONDITION,
-                    "cannot finish the rotation: %d would be cut off: %s%s"
+                    "cannot finish the rotation: %d hosts, operators or tokens would lose access: %s%s"
                             .formatted(
                                     waiting.size(),
                                     String.join(", ", waiting.stream().limit(MOST_NAMED).toList()),
                                     waiting.size() > MOST_NAMED ? ", …" : ""),
-                    "wait until they have followed (davit ca), or davit ca finish --yes");
+                    "wait until `davit ca` shows that they use the new CAs, or lock them out with"
+                            + " `davit ca finish --yes`");
         }
         return step(
                 actor,
                 "Finish",
                 Generations::rotates,
-                "cannot finish: no rotation is under way",
-                "davit ca rotate begins one",
+                "cannot finish the rotation: no rotation is in progress",
+                "start one with `davit ca rotate`",
                 pki::finish);
     }
 

@@ -140,19 +140,22 @@ public final class AgentPackages {
     public AgentPackage take(Actor actor, String sha256) {
         if (!sha256.matches("[0-9a-f]{64}") || !Files.exists(imported(sha256))) {
             throw Answers.refusal(
-                    Status.NOT_FOUND, "cannot import an agent: it is not in " + importDirectory);
+                    Status.NOT_FOUND,
+                    "cannot import the agent package: the file is not in " + importDirectory);
         }
         AgentPackage read;
         try {
             read = PackageReader.read(imported(sha256), false);
         } catch (IOException e) {
             throw Answers.refusal(
-                    Status.INVALID_ARGUMENT, "cannot import an agent: " + e.getMessage());
+                    Status.INVALID_ARGUMENT, "cannot import the agent package: " + e.getMessage());
         }
         if (!read.sha256().equals(sha256)) {
             throw Answers.refusal(
                     Status.INVALID_ARGUMENT,
-                    "cannot import an agent: its SHA-256 is " + read.sha256());
+                    "cannot import the agent package: its SHA-256 is "
+                            + read.sha256()
+                            + ", which does not match the request");
         }
         return changes.make(
                 new Change(

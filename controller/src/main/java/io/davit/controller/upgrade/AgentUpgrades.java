@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class AgentUpgrades implements ArtifactGate, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AgentUpgrades.class);
-    private static final String AGAIN = "davit agents upgrade";
+    private static final String AGAIN = "run `davit agents upgrade` again";
 
     private final UpgradePlanner planner;
     private final AgentBuilds agents;
@@ -131,7 +131,7 @@ public final class AgentUpgrades implements ArtifactGate, AutoCloseable {
             return beside(other.get(), accepted.view());
         }
         LOG.info(
-                "upgrade {} of {} agents to {} is accepted",
+                "accepted agent upgrade {}: {} agents to version {}",
                 upgrade.id(),
                 accepted.view().hosts().size(),
                 upgrade.version());
@@ -154,8 +154,9 @@ public final class AgentUpgrades implements ArtifactGate, AutoCloseable {
 
     private static Blocker busy(UpgradeRecord running) {
         return Blocker.of(
-                "upgrade %s of agents to %s runs".formatted(running.id(), running.version()),
-                "davit agents shows it; davit agents cancel ends it");
+                "agent upgrade %s to version %s is already running"
+                        .formatted(running.id(), running.version()),
+                "follow it with `davit agents`, or stop it with `davit agents cancel`");
     }
 
     private synchronized void start(UpgradeRecord upgrade, boolean afterRestart) {
@@ -181,19 +182,17 @@ public final class AgentUpgrades implements ArtifactGate, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // the store says RUNNING: it goes on later
         } catch (RuntimeException e) {
-            LOG.error("cannot go on with upgrade {} of agents", upgrade.id(), e);
+            LOG.error("cannot continue agent upgrade {}", upgrade.id(), e);
             var end =
                     upgrade.ended(
                             UpgradeRecord.State.FAILED,
                             List.of(
                                     Blocker.of(
-                                            "the controller failed: " + e,
-                                            "see its log; then " + AGAIN)),
+                                            "internal error in the controller: " + e,
+                                            "check the controller's log, then " + AGAIN)),
                             timer.now());
             EndRecorder.store(
-                    "upgrade " + end.id() + " of agents",
-                    timer,
-                    () -> store.save(Actor.controller(), end));
+                    "agent upgrade " + end.id(), timer, () -> store.save(Actor.controller(), end));
         }
     }
 

@@ -121,7 +121,7 @@ final class HostOrders {
         if (agent.isEmpty()) {
             mine.well = Optional.empty();
             if (timer.isOver(mine.since, SILENCE)) {
-                lost(host, "it has had no session for " + SILENCE.toSeconds() + " s");
+                lost(host, "the agent has been offline for " + SILENCE.toSeconds() + " s");
             }
         } else if (agent.get().build().equals(host.target().build())) {
             onTrial(host, agent.get(), mine);
@@ -132,7 +132,7 @@ final class HostOrders {
         if (now.state() == State.SENT && timer.isOver(mine.begun, LONGEST)) {
             lost(
                     now,
-                    "it has not come to an end in %d minutes; it says: %s"
+                    "the upgrade did not finish within %d minutes; last status: %s"
                             .formatted(LONGEST_MINUTES, now.detail()));
         }
     }
@@ -144,20 +144,25 @@ final class HostOrders {
             mine.well = Optional.empty();
             says(host, mine, fault);
             if (timer.isOver(mine.since, SILENCE)) {
-                lost(host, fault + "; it has not gone back by itself");
+                lost(host, fault + "; the agent has not rolled back automatically");
             }
             return;
         }
         if (!agent.onTrial()) {
             hosts.end(
                     host.ended(State.DONE, "", List.of(), timer.now()),
-                    "its agent is now %s".formatted(host.target().build()));
+                    "the agent was upgraded to %s".formatted(host.target().build()));
             return;
         }
         mine.fault = "";
         if (mine.well.isEmpty()) {
             mine.well = Optional.of(timer.moment());
-            says(host, mine, "it is back and well; held for " + HOLD_SECONDS + " s");
+            says(
+                    host,
+                    mine,
+                    "the agent has reconnected and is healthy; watching it for "
+                            + HOLD_SECONDS
+                            + " s");
         }
         if (timer.isOver(mine.well.get(), HOLD)) {
             agents.commit(new HostId(host.hostId()), host.target().build());
@@ -167,17 +172,19 @@ final class HostOrders {
     /** Why it is not to be kept, as it is now; empty if it is. */
     private static String fault(HostUpgrade host, RunningAgent agent) {
         if (!agent.version().equals(host.target().version())) {
-            return "it reports version %s, %s was ordered"
+            return "the agent reports version %s, expected %s"
                     .formatted(agent.version(), host.target().version());
         }
         if (agent.wellProbes().isEmpty()) {
-            return "it is back, and has not reported its health yet";
+            return "the agent has reconnected but has not reported its health yet";
         }
         var missing = new ArrayList<>(host.healthyProbes());
         missing.removeAll(agent.wellProbes().get());
         return missing.isEmpty()
                 ? ""
-                : "it is back, and these were ok before: " + String.join(", ", missing);
+                : "the agent has reconnected, but these probes passed before the upgrade and do not"
+                        + " pass now: "
+                        + String.join(", ", missing);
     }
 
     /** It runs another build: it has not begun, or it has gone back. */
@@ -210,7 +217,10 @@ final class HostOrders {
         // nobody could keep it while the controller was away: that is no fault of the build
         boolean alone = host.epoch() != epoch && ended.code().equals("silent");
         if (alone && host.attempt() < MOST_ORDERS) {
-            LOG.info("host {} went back while there was no controller: once more", host.name());
+            LOG.info(
+                    "the agent on host {} rolled back while the controller was down; retrying the"
+                            + " upgrade",
+                    host.name());
             order(host, true, host.healthyProbes());
             return;
         }
@@ -218,10 +228,11 @@ final class HostOrders {
         hosts.end(
                 host.ended(
                         State.RETURNED,
-                        "build %s did not stand its trial: %s".formatted(ended.toBuild(), why),
+                        "build %s failed its trial period and was rolled back: %s"
+                                .formatted(ended.toBuild(), why),
                         ended.logLines(),
                         timer.now()),
-                "its agent went back from %s: %s".formatted(ended.toBuild(), why));
+                "the agent rolled back from %s: %s".formatted(ended.toBuild(), why));
     }
 
     private void notFollowed(HostUpgrade host, AgentBuilds.NotFollowed not, Seen mine) {
@@ -233,11 +244,11 @@ final class HostOrders {
         if (mine.busySince.isEmpty()) {
             mine.busySince = Optional.of(timer.moment());
         }
-        says(host, mine, "waits: " + not.why());
+        says(host, mine, "waiting: " + not.why());
         if (timer.isOver(mine.busySince.get(), BUSY_LIMIT)) {
-            refused(host, not.why(), "davit agents upgrade again, when that is over");
+            refused(host, not.why(), "when that has finished, run `davit agents upgrade` again");
         } else if (cancelled.get()) {
-            refused(host, "it had not begun when the upgrade was cancelled", "");
+            refused(host, "the upgrade was cancelled before it started on this host", "");
         } else if (timer.isOver(mine.since, BUSY_PAUSE)) {
             mine.since = timer.moment();
             send(host, upgrade.again());
@@ -246,7 +257,7 @@ final class HostOrders {
 
     private void unanswered(HostUpgrade host, Seen mine) {
         if (++mine.ordersWithoutAnswer >= MOST_ORDERS) {
-            lost(host, "its agent does not answer an order to upgrade");
+            lost(host, "the agent does not respond to the upgrade request");
         } else {
             mine.since = timer.moment();
             send(host, upgrade.again() || host.epoch() != epoch);
@@ -258,13 +269,13 @@ final class HostOrders {
         String said = remedy.isEmpty() ? why : why + "; " + remedy;
         hosts.end(
                 host.ended(State.REFUSED, said, List.of(), timer.now()),
-                "its agent is not upgraded: " + said);
+                "the agent was not upgraded: " + said);
     }
 
     private void lost(HostUpgrade host, String why) {
         hosts.end(
                 host.ended(State.LOST, why, List.of(), timer.now()),
-                "its agent is not heard of since it was to be upgraded: " + why);
+                "the result of the agent upgrade is unknown: " + why);
     }
 
     private void says(HostUpgrade host, Seen mine, String what) {

@@ -50,7 +50,7 @@ final class PackageReader {
                 reader.read += entry.getSize();
                 if (++entries > MOST_ENTRIES || reader.read > LONGEST_WHOLE) {
                     throw new IOException(
-                            "it has more than %d files or %d MiB, and so is no agent's"
+                            "it has more than %d files or %d MiB, which is too large for an agent package"
                                     .formatted(MOST_ENTRIES, LONGEST_WHOLE >> 20));
                 }
                 reader.take(entry.getName().replaceFirst("^\\./", ""), tar);
@@ -92,17 +92,16 @@ final class PackageReader {
         if (DavitVersion.parse(version).isEmpty()) {
             throw new IOException(
                     version.isEmpty()
-                            ? "it has no VERSION"
-                            : "its VERSION is \"%s\", not one such as 0.2.1"
+                            ? "it has no VERSION file"
+                            : "its VERSION file contains \"%s\"; expected a version such as 0.2.1"
                                     .formatted(Names.printable(version)));
         }
         if (sums.isEmpty()) {
-            throw new IOException("it has no SHA256SUMS");
+            throw new IOException("it has no SHA256SUMS file");
         }
         if (arch.isEmpty()) {
             throw new IOException(
-                    "its runtime/bin/java is no Linux program for amd64 or arm64, where agents"
-                            + " run");
+                    "its runtime/bin/java is not a Linux executable for amd64 or arm64");
         }
         return new AgentPackage(
                 version,

@@ -56,9 +56,12 @@ final class UpgradeGate {
         for (String cluster : touched) {
             var running = fleet.runningOperation(cluster);
             if (running.isPresent()) {
-                String why = "operation %s runs on cluster %s".formatted(running.get(), cluster);
+                String why =
+                        "operation %s is running on cluster %s".formatted(running.get(), cluster);
                 return timer.isOver(since.get(), OPERATION_LIMIT)
-                        ? new Closed(why, "davit agents upgrade again, when it has ended")
+                        ? new Closed(
+                                why,
+                                "when the operation has finished, run `davit agents upgrade` again")
                         : new Wait(why);
             }
         }
@@ -69,14 +72,19 @@ final class UpgradeGate {
             var before = upgrade.health().getOrDefault(cluster, Health.HEALTHY);
             if (now.isPresent() && now.get().health().isWorseThan(before)) {
                 String why =
-                        "cluster %s is %s, and was %s when the upgrade began: %s"
+                        "cluster %s is %s, but was %s when the upgrade started: %s"
                                 .formatted(
                                         cluster,
                                         now.get().health().text(),
                                         before.text(),
                                         firstFindings(now.get()));
                 return timer.isOver(since.get(), HEALTH_LIMIT)
-                        ? new Closed(why, "davit why " + cluster + ", then davit agents upgrade")
+                        ? new Closed(
+                                why,
+                                "run `davit why "
+                                        + cluster
+                                        + "` and fix the cause, then run `davit agents upgrade`"
+                                        + " again")
                         : new Wait(why);
             }
         }

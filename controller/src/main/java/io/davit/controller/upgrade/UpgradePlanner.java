@@ -99,18 +99,19 @@ final class UpgradePlanner {
 
     private Blocker noBuildFor(Optional<RunningAgent> agent, String version) {
         return Blocker.of(
-                "there is no agent %s for its architecture %s"
+                "the controller has no agent package %s for the host's architecture %s"
                         .formatted(
                                 version.isEmpty() ? controllerVersion : version,
                                 agent.map(RunningAgent::arch).orElse("")),
-                "davit agents import FILE on the controller's host");
+                "run `davit agents import FILE` on the controller's host");
     }
 
     private static Blocker notByController(RunningAgent agent) {
         return Blocker.of(
-                "its agent %s cannot be upgraded by the controller".formatted(agent.version()),
-                "run install.sh --agent of the newest package there once, or name the others with"
-                        + " --host");
+                "the host's agent %s does not support upgrades by the controller"
+                        .formatted(agent.version()),
+                "run `install.sh --agent` from the latest release on that host once, or select the"
+                        + " other hosts with --host");
     }
 
     /** The same, and these are told in the end like those that are away. */
@@ -181,10 +182,10 @@ final class UpgradePlanner {
                                         .formatted(
                                                 name,
                                                 these.isEmpty()
-                                                        ? "no accepted host is called so"
-                                                        : these.size() + " hosts are called so"),
-                                "davit agents lists them; CLUSTER/NAME or the first digits of the"
-                                        + " id tell them apart"));
+                                                        ? "no approved host has this name"
+                                                        : these.size() + " hosts have this name"),
+                                "run `davit agents` to list the hosts; identify one by CLUSTER/NAME"
+                                        + " or by the first digits of its ID"));
             }
         }
         return found.stream().distinct().toList();
@@ -213,10 +214,10 @@ final class UpgradePlanner {
             refused.add(
                     Blocker.of(
                             version.isEmpty()
-                                    ? "this controller was installed without an agent"
-                                    : "there is no agent " + version + " here",
-                            "davit agents lists those that are; davit agents import FILE on the"
-                                    + " controller's host adds one"));
+                                    ? "this controller was installed without an agent package"
+                                    : "the controller has no agent package of version " + version,
+                            "run `davit agents` to list the packages; to add one, run `davit agents"
+                                    + " import FILE` on the controller's host"));
         }
         for (AgentPackage each : found.values()) {
             unfit(each).ifPresent(refused::add);
@@ -233,16 +234,18 @@ final class UpgradePlanner {
         if (next.get().compareTo(ours.get()) > 0) {
             return Optional.of(
                     Blocker.of(
-                            "agent %s is newer than this controller, %s"
+                            "agent %s is newer than this controller (%s)"
                                     .formatted(next.get(), ours.get()),
-                            "the controller first: install.sh --controller of the newer package"));
+                            "upgrade the controller first: run `install.sh --controller` from the"
+                                    + " newer release"));
         }
         return next.get().worksWith(ours.get())
                 ? Optional.empty()
                 : Optional.of(
                         Blocker.of(
-                                "agent %s is more than one minor version older than this controller, %s"
+                                "agent %s is more than one minor version older than this controller (%s)"
                                         .formatted(next.get(), ours.get()),
-                                "it would get no steps; take a newer one"));
+                                "choose a newer version; the controller cannot manage hosts with an"
+                                        + " agent this old"));
     }
 }

@@ -140,18 +140,24 @@ final class UpgradeRun {
         var known = agent.map(it -> host.runs(it.version(), it.build())).orElse(host);
         if (now.isEmpty()) {
             if (restarted.filter(it -> !timer.isOver(it, COMING_BACK)).isEmpty()) {
-                hosts.save(known.ended(State.AWAY, "it is away", List.of(), timer.now()));
+                hosts.save(known.ended(State.AWAY, "the host is offline", List.of(), timer.now()));
             } else {
                 waitsFor = host.name() + " to connect";
             }
         } else if (now.get().build().equals(host.target().build()) && !now.get().onTrial()) {
             hosts.save(
-                    known.ended(State.DONE, "it ran this build already", List.of(), timer.now()));
+                    known.ended(
+                            State.DONE,
+                            "the agent already runs this build",
+                            List.of(),
+                            timer.now()));
         } else if (now.get().build().isEmpty()) {
             orders.refused(
                     known,
-                    "its agent " + now.get().version() + " cannot be upgraded by the controller",
-                    "run install.sh --agent of the newest package on the host, once");
+                    "the host's agent "
+                            + now.get().version()
+                            + " does not support upgrades by the controller",
+                    "run `install.sh --agent` from the latest release on that host once");
         } else if (now.get().wellProbes().isEmpty()
                 && !timer.isOver(orders.turnSince(host), FIRST_REPORT)) {
             waitsFor = host.name() + " to report its health";
@@ -170,8 +176,8 @@ final class UpgradeRun {
                                 .map(host ->
                                         Blocker.of(
                                                         host.detail(),
-                                                        "davit agents upgrade again, when that is"
-                                                                + " over")
+                                                        "when that has finished, run `davit agents"
+                                                                + " upgrade` again")
                                                 .at(host.name()))
                                 .toList());
     }
@@ -179,9 +185,10 @@ final class UpgradeRun {
     private static Blocker cause(HostUpgrade host) {
         String remedy =
                 host.state() == State.RETURNED
-                        ? "the host runs %s as before; davit agents shows the last lines of the other"
+                        ? "the host still runs %s; `davit agents` shows the last log lines of the failed build"
                                 .formatted(host.fromBuild())
-                        : "journalctl -u davit-agent -u davit-agent-switch on the host tells more";
+                        : "run `journalctl -u davit-agent -u davit-agent-switch` on the host for"
+                                + " details";
         return Blocker.of(host.detail(), remedy).at(host.name());
     }
 
@@ -189,7 +196,7 @@ final class UpgradeRun {
         waitsFor = "";
         upgrade = upgrade.ended(how, why, timer.now());
         store.save(Actor.controller(), upgrade);
-        LOG.info("upgrade {} of agents: {}", upgrade.id(), how);
+        LOG.info("agent upgrade {}: {}", upgrade.id(), how);
         return true;
     }
 }

@@ -102,7 +102,9 @@ final class UpgradeStore {
             } catch (ConflictException e) {
                 if (attempt == ATTEMPTS) {
                     throw new IllegalStateException(
-                            "cannot write the hosts of an upgrade: they changed meanwhile", e);
+                            "cannot save the hosts of an agent upgrade: they were changed"
+                                    + " concurrently",
+                            e);
                 }
             }
         }

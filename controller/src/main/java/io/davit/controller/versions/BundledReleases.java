@@ -19,7 +19,7 @@ final class BundledReleases implements Source {
 
     @Override
     public String place() {
-        return "imported here";
+        return "imported into this controller";
     }
 
     @Override

@@ -61,12 +61,12 @@ public final class EtcdReleases {
         var minor = K3sMinor.of(k3s);
         String note =
                 fit.listedFor().equals(minor)
-                        ? "goes with K3s " + minor
-                        : "that of K3s %s; this Davit has no line for %s"
+                        ? "the default for K3s " + minor
+                        : "the default for K3s %s, because this version of Davit has no entry for %s"
                                 .formatted(fit.listedFor(), minor);
         var came = came(k3s, fit.etcd());
         if (came.isPresent()) {
-            return new Chosen<>(came.get(), note + ", of those that came in bundles");
+            return new Chosen<>(came.get(), note + ", chosen from the imported bundles");
         }
         return directory
                 .map(d -> there(d, fit.etcd(), note))
@@ -148,12 +148,12 @@ public final class EtcdReleases {
     public Optional<String> warning(EtcdVersion etcd) {
         if (!catalog.maintained(etcd)) {
             return Optional.of(
-                    "etcd %s is of a minor version that gets no security fixes any more"
+                    "etcd %s belongs to a minor version that no longer receives security fixes"
                             .formatted(etcd));
         }
         return catalog.saferThan(etcd)
                 .map(floor ->
-                        "etcd %s has known security holes; %s has them mended"
+                        "etcd %s has known vulnerabilities that are fixed in %s"
                                 .formatted(etcd, floor));
     }
 }

@@ -163,15 +163,18 @@ public final class K3sReleases {
                         version -> new Chosen<>(version, "newest in channel " + channel))
                 .orElseGet(() ->
                         new NotChosen<>(
-                                "no release of channel "
+                                "no release is known in channel "
                                         + channel
-                                        + " is known; see davit versions"));
+                                        + "; run `davit versions` to list the releases"));
     }
 
     private static Optional<Chosen<K3sVersion>> best(Answer answer) {
         var known = answer.known().orElse(KnownReleases.NONE);
         String day = "on " + LocalDate.ofInstant(answer.at().orElse(Instant.EPOCH), ZoneOffset.UTC);
-        String away = answer.failure().map(why -> "; nothing newer is known: " + why).orElse("");
+        String away =
+                answer.failure()
+                        .map(why -> "; cannot check for a newer release: " + why)
+                        .orElse("");
         String where = "newest in the %s %s ".formatted(answer.kind(), answer.place());
         return known.stable()
                 .map(version -> new Chosen<>(version, "newest stable " + day + away))
@@ -180,11 +183,11 @@ public final class K3sReleases {
 
     private static String why(List<Answer> answers) {
         if (answers.isEmpty()) {
-            return "artifacts.k3s is a mirror, and nobody is named who tells versions"
-                    + " (artifacts.k3s-channels in the controller's configuration)";
+            return "artifacts.k3s points to a mirror, and no source of version information is"
+                    + " configured (set artifacts.k3s-channels in controller.yaml)";
         }
         return answers.stream()
-                .map(answer -> answer.failure().orElse("no K3s release is in " + answer.place()))
+                .map(answer -> answer.failure().orElse("no K3s release found in " + answer.place()))
                 .collect(Collectors.joining("; "));
     }
 

@@ -67,7 +67,10 @@ final class ReleaseList implements Source {
             while (next.isPresent() && seen.size() < mostPages && seen.add(next.get())) {
                 if (System.nanoTime() - until > 0) {
                     throw new IOException(
-                            place + ": its pages take longer than " + deadline.toSeconds() + " s");
+                            place
+                                    + ": reading all pages took longer than "
+                                    + deadline.toSeconds()
+                                    + " s");
                 }
                 var answer = web.get(next.get());
                 found = found.and(releases(next.get(), answer));
@@ -83,7 +86,7 @@ final class ReleaseList implements Source {
                     e.getMessage());
         }
         if (found.versions().isEmpty()) {
-            throw new IOException(place + ": there is no K3s release in it");
+            throw new IOException(place + ": the list contains no K3s release");
         }
         return found;
     }

@@ -141,7 +141,7 @@ final class RememberedSource {
                 return answer(Optional.of(fresh), Optional.empty());
             } catch (IOException e) {
                 String why = String.valueOf(e.getMessage());
-                LOG.warn("cannot ask the {}: {}", source.kind(), why);
+                LOG.warn("cannot query the {}: {}", source.kind(), why);
                 last = Optional.of(new Failure(now.plus(pause(e)), why));
                 return answer(memory, Optional.of(why));
             }
@@ -183,7 +183,7 @@ final class RememberedSource {
             transaction.commit();
             read = Optional.of(fresh);
         } catch (ConflictException e) {
-            LOG.debug("somebody else remembered another answer", e);
+            LOG.debug("another thread has already stored a different response", e);
         }
     }
 }

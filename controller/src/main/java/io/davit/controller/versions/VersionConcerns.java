@@ -68,12 +68,12 @@ public final class VersionConcerns {
                     new VersionConcern(
                             "k3s",
                             Kind.UNSUPPORTED,
-                            "K3s %s gets no fixes any more: %s is out, and three minor versions are maintained"
+                            "K3s %s no longer receives fixes: %s has been released, and only three minor versions are maintained"
                                     .formatted(minor, latest),
                             next == null
-                                    ? "upgrade it, one minor version after another: davit versions"
-                                    : "write %s: %s into the cluster's file, and apply"
-                                            .formatted(field, next)));
+                                    ? "upgrade one minor version at a time; run `davit versions` to"
+                                            + " list the releases"
+                                    : "set %s: %s in the spec and apply".formatted(field, next)));
         }
         return Optional.ofNullable(newest.get(minor))
                 .filter(patch -> patch.compareTo(runs) > 0)
@@ -81,8 +81,9 @@ public final class VersionConcerns {
                         new VersionConcern(
                                 "k3s",
                                 Kind.NEWER_PATCH,
-                                "K3s %s runs, and %s is out".formatted(runs, patch),
-                                "write %s: %s into the cluster's file, and apply; no Pod restarts"
+                                "the cluster runs K3s %s, and %s is available"
+                                        .formatted(runs, patch),
+                                "set %s: %s in the spec and apply; Pods are not restarted"
                                         .formatted(field, patch)));
     }
 
@@ -95,10 +96,10 @@ public final class VersionConcerns {
                                 safer.isPresent() ? Kind.KNOWN_HOLES : Kind.UNSUPPORTED,
                                 why,
                                 safer.map(it ->
-                                                "write etcd.version: %s into the cluster's file, and apply"
+                                                "set etcd.version: %s in the spec and apply"
                                                         .formatted(it))
                                         .orElse(
-                                                "upgrade it, one minor version after another: davit"
-                                                        + " versions")));
+                                                "upgrade one minor version at a time; run `davit"
+                                                        + " versions` to list the releases")));
     }
 }

@@ -86,7 +86,7 @@ final class Web {
                             new String(answer.body(), StandardCharsets.UTF_8),
                             next(place, answer)));
         } catch (TimeoutException e) {
-            throw new IOException(place + ": no answer in " + deadline.toSeconds() + " s", e);
+            throw new IOException(place + ": no response within " + deadline.toSeconds() + " s", e);
         } catch (ExecutionException e) {
             String why = client.tlsFailure(e).map(TlsFailure::message).orElseGet(() -> why(e));
             throw new IOException(place + ": " + why, e);
@@ -97,15 +97,15 @@ final class Web {
 
     private String why(ExecutionException failed) {
         return switch (failed.getCause()) {
-            case null -> "the connection broke";
+            case null -> "the connection was lost";
             case ConnectException _ -> "cannot connect";
-            case HttpTimeoutException _ -> "cannot connect in " + CONNECT.toSeconds() + " s";
+            case HttpTimeoutException _ -> "cannot connect within " + CONNECT.toSeconds() + " s";
             case IOException e when String.valueOf(e.getMessage()).startsWith("Tunnel failed") ->
-                    "the proxy on the way does not let it through: " + e.getMessage();
+                    "the proxy refused the connection: " + e.getMessage();
             default ->
                     String.valueOf(failed.getMessage()).contains("capacity")
-                            ? "the answer is longer than " + mostBytes + " bytes"
-                            : "the connection broke";
+                            ? "the response is larger than " + mostBytes + " bytes"
+                            : "the connection was lost";
         };
     }
 

@@ -16,25 +16,27 @@ class ControllerPlacesTest {
 
     @Test
     void theReferenceHasTheControllersPortsAndPaths() throws Exception {
-        table.append("| port | for | who proves what |\n|---|---|---|\n");
-        row(ControllerConfig.AGENTS, "agents | mutual TLS, the agents' CA");
-        row(
-                ControllerConfig.ENROLMENT,
-                "machines that enrol | TLS of the controller; a join token inside");
-        row(ControllerConfig.OPERATORS, "the davit command | mutual TLS, the operators' CA");
+        table.append("| Port | Clients | Authentication |\n|---|---|---|\n");
+        row(ControllerConfig.AGENTS, "Agents | Mutual TLS with the agent CA");
+        row(ControllerConfig.ENROLMENT, "Machines that enroll | Server TLS and a join token");
+        row(ControllerConfig.OPERATORS, "The `davit` command | Mutual TLS with the operator CA");
         row(
                 ControllerConfig.MONITORING,
-                "Prometheus, on 127.0.0.1 unless `listen.monitoring` says otherwise | TLS of the"
-                        + " controller; a bearer token inside");
-        table.append("\n| path | what |\n|---|---|\n");
-        row(ControllerConfig.DEFAULT_FILE, "configuration (`davit init` writes it)");
-        row(ControllerConfig.DEFAULT_KEY_FILE, "the key that seals secrets");
-        row(ControllerConfig.DEFAULT_MONITORING_TOKEN, "Prometheus' bearer token");
-        row(ControllerConfig.DEFAULT_STATE, "state and held artifacts");
-        row(ControllerConfig.DEFAULT_SOCKET, "where root on this host talks to it");
+                "Prometheus, on 127.0.0.1 unless `listen.monitoring` is set | Server TLS and a"
+                        + " bearer token");
+        table.append("\n| Path | Contents |\n|---|---|\n");
+        row(ControllerConfig.DEFAULT_FILE, "Configuration, created by `davit init`");
+        row(ControllerConfig.DEFAULT_KEY_FILE, "Key that encrypts the secrets in the state");
+        row(ControllerConfig.DEFAULT_MONITORING_TOKEN, "Bearer token for Prometheus");
+        row(ControllerConfig.DEFAULT_STATE, "State and cached artifacts");
+        row(
+                ControllerConfig.DEFAULT_SOCKET,
+                "Socket for the `davit` command when root runs it on this host");
         row(
                 "~/" + Path.of("/").relativize(Credential.folderBelow(Path.of("/"))),
-                "an operator's credential, or the folder in `$" + Credential.VARIABLE + "`");
+                "An operator's credential; to use another directory, set `$"
+                        + Credential.VARIABLE
+                        + "`");
         Written.requireSame(
                 Path.of("../docs/reference/ports-and-paths.md"), "controller", table.toString());
     }

@@ -55,18 +55,18 @@ class FreeHostsTest {
         put(host(ID, HostState.PENDING));
 
         assertThat(free.of("3f9a01", _ -> true).orElseThrow().getSummary())
-                .isEqualTo("host vm7 (3f9a01c20000) is in no cluster");
+                .isEqualTo("host vm7 (3f9a01c20000) is not in a cluster");
         assertThat(finding("vm7").getWhat()).isEqualTo("3f9a01c20000 is pending");
         assertThat(finding("vm7").getRemedy())
                 .contains("able baker")
-                .endsWith("davit hosts approve 3f9a01c20000");
+                .endsWith("`davit hosts approve 3f9a01c20000`");
     }
 
     @Test
     void oneThatIsFreeIsToldAsAway() {
         put(host(ID, HostState.ACTIVE));
 
-        assertThat(finding("vm7").getError()).isEqualTo("its agent is away");
+        assertThat(finding("vm7").getError()).isEqualTo("the host's agent is offline");
     }
 
     @Test
@@ -81,9 +81,10 @@ class FreeHostsTest {
 
         assertThat(finding("vm7").getError())
                 .isEqualTo(
-                        "cluster small gave it up as w2; it has not been back since, and may still"
-                                + " run what it ran there");
-        assertThat(finding("vm7").getRemedy()).startsWith("davit hosts remove 3f9a01c20000 ");
+                        "the host was force-removed from cluster small, where it was named w2; it"
+                            + " has not reconnected since, and may still be running that cluster's"
+                            + " services");
+        assertThat(finding("vm7").getRemedy()).startsWith("`davit hosts remove 3f9a01c20000` ");
     }
 
     @Test

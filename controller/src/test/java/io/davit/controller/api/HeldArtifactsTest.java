@@ -255,7 +255,7 @@ class HeldArtifactsTest {
     @Test
     void whatNamesNoFileOrMoreThanOneIsRefused() throws Exception {
         assertThatThrownBy(() -> held.remove(ANN, "../../etc/passwd"))
-                .hasMessageContaining("want a SHA-256");
+                .hasMessageContaining("expected a SHA-256");
         assertThatThrownBy(() -> held.remove(ANN, "abc"))
                 .hasMessageContaining("at least its first 8");
         assertThatThrownBy(() -> held.remove(ANN, "00000000"))

@@ -38,7 +38,7 @@ class ProbeTextTest {
     @Test
     void aNodeIsReadyOrSaysWhatItLacks() {
         var lacks = new NodeReady("Unknown", "NodeStatusUnknown", "Kubelet stopped posting");
-        var silent = new NodeReady("Unknown", "", "it says nothing yet");
+        var silent = new NodeReady("Unknown", "", "no output yet");
         assertThat(
                         ProbeText.of(
                                 new ProbeDetails.NodeConditions(
@@ -51,7 +51,7 @@ class ProbeTextTest {
                         Map.of(
                                 "s1", "Ready",
                                 "w1", "Unknown NodeStatusUnknown: Kubelet stopped posting",
-                                "w2", "Unknown: it says nothing yet"));
+                                "w2", "Unknown: no output yet"));
         assertThat(ProbeText.of(new ProbeDetails.Node("u-1", "v1.34.1+k3s1", lacks)))
                 .isEqualTo(
                         Map.of(

@@ -41,7 +41,7 @@ class StatusMessagesTest {
                 .contains("→ davit kubeconfig small --merge --use")
                 .contains("cilium install")
                 .contains("198.19.0.0/17")
-                .contains("→ davit status small says healthy")
+                .contains("→ `davit status small` reports healthy")
                 .doesNotContain("davit why");
     }
 
@@ -49,8 +49,8 @@ class StatusMessagesTest {
     void aRoleThatIsNotOkIsToldWithItsProbe() {
         assertThat(text(ha.failed("e2", Role.LOAD_BALANCER, "backends", "none is up")))
                 .contains("ha  degraded  generation 1")
-                .containsPattern("load-balancer +- +NOT OK backends: none is up")
-                .contains("→ davit why ha");
+                .containsPattern("load-balancer +- +UNHEALTHY backends: none is up")
+                .contains("→ for causes and remedies: davit why ha");
     }
 
     @Test
@@ -86,7 +86,7 @@ class StatusMessagesTest {
                         "e1",
                         Role.ETCD,
                         probe("health", ProbeState.FAILED, 60, "connection refused", 1));
-        assertThat(text(small)).containsPattern("etcd +70s +NOT OK health: connection refused");
+        assertThat(text(small)).containsPattern("etcd +70s +UNHEALTHY health: connection refused");
     }
 
     @Test
@@ -96,10 +96,11 @@ class StatusMessagesTest {
         var disk = new FileSystem("/var/lib/etcd", 1 << 30, 50 << 20);
         var report = new HostHealth(Map.of(), List.of(disk), 0, 0, List.of(life));
         assertThat(text(small.report("e1", report, TestReadings.AGE)))
-                .contains("! /var/lib/etcd of e1 has 50 MiB left of 1024")
-                .contains("! certificate etcd.peer of e1 ends in 3 days")
+                .contains("! /var/lib/etcd on e1 has only 50 of 1024 MiB free")
+                .contains("! certificate etcd.peer on e1 expires in 3 days")
                 .contains(
-                        "oldest report 10s (e1); first certificate to end: etcd.peer of e1, in 3d");
+                        "oldest health report: 10s ago (e1); earliest certificate expiry: etcd.peer"
+                                + " on e1, in 3d");
     }
 
     private static WatchedProbe probe(

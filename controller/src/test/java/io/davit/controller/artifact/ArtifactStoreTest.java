@@ -109,9 +109,8 @@ class ArtifactStoreTest {
             try (var _ = room.promise(held.resolve("x"), room.freeBytes(held) - (100L << 20), 0)) {
                 assertThatThrownBy(() -> store.stage(etcdFile()))
                         .isInstanceOf(ArtifactException.class)
-                        .hasMessageContaining("MiB are free");
-                assertThatThrownBy(() -> store.incoming(1 << 20))
-                        .hasMessageContaining("MiB are free");
+                        .hasMessageContaining("MiB free");
+                assertThatThrownBy(() -> store.incoming(1 << 20)).hasMessageContaining("MiB free");
             }
             store.stage(etcdFile());
             assertThat(upload.file()).exists();
@@ -307,7 +306,7 @@ class ArtifactStoreTest {
                 .isInstanceOf(ArtifactException.class)
                 .hasMessageContaining(Digests.sha256Hex(other))
                 .hasMessageContaining(file.sha256())
-                .hasMessageContaining("a released version never changes");
+                .hasMessageContaining("a released file must never change");
 
         store.forgetProven(file.sha256());
         assertThat(etcdFile().sha256()).isEqualTo(Digests.sha256Hex(other));

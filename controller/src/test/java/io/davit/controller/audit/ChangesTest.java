@@ -135,7 +135,7 @@ class ChangesTest {
         List<Document> rows = store.list("audit/");
         Document third = rows.get(2);
         overwrite(third.key(), third.content().replace("anna", "otto"));
-        assertThat(problem()).contains("audit row 3 was changed");
+        assertThat(problem()).contains("audit row 3 was modified");
         overwrite(third.key(), rows.get(3).content());
         assertThat(problem()).isPresent();
         overwrite(third.key(), third.content());
@@ -144,7 +144,7 @@ class ChangesTest {
         assertThat(problem()).contains("audit row 3 is missing");
         overwrite(third.key(), third.content());
         remove(rows.get(4).key());
-        assertThat(problem()).get().asString().contains("behind 4");
+        assertThat(problem()).get().asString().contains("after row 4");
     }
 
     private void remove(String key) {
@@ -181,7 +181,7 @@ class ChangesTest {
 
         String note = store.read("audit-cut/last").orElseThrow().content();
         overwrite("audit-cut/last", note.replace("1000", "1001"));
-        assertThat(problem()).contains("the note of the rows that were cut off was changed");
+        assertThat(problem()).contains("the record of the pruned audit rows was modified");
         remove("audit-cut/last");
         assertThat(problem()).contains("audit row 1 is missing");
     }
@@ -202,7 +202,7 @@ class ChangesTest {
         assertThat(chain.check(new Records(anew), Optional.of(told)).problem())
                 .get()
                 .asString()
-                .contains("row 1 is not the one that was told");
+                .contains("row 1 does not match the checkpoint");
     }
 
     @Test

@@ -74,7 +74,7 @@ class BackupFileTest {
 
         assertThatThrownBy(() ->
                         BackupFile.write(file, passphrase(WORDS), List.of(), new SecureRandom()))
-                .hasMessageContaining(file + ": it exists");
+                .hasMessageContaining(file + ": it already exists");
         assertThat(Files.readAllBytes(file)).isEqualTo(before);
         assertThat(directory.toFile().list())
                 .containsExactlyInAnyOrder("davit.backup", "first", "second");
@@ -84,7 +84,7 @@ class BackupFileTest {
     void anotherPassphraseDoesNotOpenIt() {
         assertThatThrownBy(() -> read(file, "correct horse battery stable"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("the passphrase is not the one it was made with");
+                .hasMessageContaining("the passphrase is wrong");
     }
 
     @Test

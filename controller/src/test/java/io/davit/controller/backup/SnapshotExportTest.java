@@ -187,7 +187,7 @@ class SnapshotExportTest {
 
         assertThatThrownBy(() -> export(NAME, target))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("it was changed or cut");
+                .hasMessageContaining("it was modified or truncated");
         assertThat(Files.list(directory).map(path -> path.getFileName().toString()))
                 .containsExactlyInAnyOrder("state", "controller.key");
     }
@@ -198,7 +198,8 @@ class SnapshotExportTest {
         Path elsewhere = directory.resolve("elsewhere");
         Files.move(state.resolve("snapshots"), elsewhere);
         Files.createSymbolicLink(state.resolve("snapshots"), elsewhere);
-        assertThatThrownBy(() -> export(NAME, target)).hasMessageContaining("snapshots is a link");
+        assertThatThrownBy(() -> export(NAME, target))
+                .hasMessageContaining("snapshots is a symbolic link");
         assertThat(Files.exists(target)).isFalse();
     }
 
@@ -206,9 +207,9 @@ class SnapshotExportTest {
     void anUnknownAndAMissingOneAreToldApart() throws Exception {
         Path target = directory.resolve("one.snapshot");
         assertThatThrownBy(() -> export("20261123-120000-zzzz", target))
-                .hasMessageContaining("holds none of that name");
+                .hasMessageContaining("has no snapshot with that name");
         Files.delete(state.resolve("snapshots").resolve(NAME + ".sealed"));
-        assertThatThrownBy(() -> export(NAME, target)).hasMessageContaining("is not there");
+        assertThatThrownBy(() -> export(NAME, target)).hasMessageContaining("does not exist");
         assertThat(Files.exists(target)).isFalse();
     }
 }

@@ -126,7 +126,7 @@ class StateCopyTest {
                                         times.set(0);
                                         writeOn(store, times);
                                     }))
-                    .hasMessageContaining("it changed each of the")
+                    .hasMessageContaining("it changed during each of")
                     .hasMessageContaining("try again");
         }
         assertThat(in(place)).isEmpty();
@@ -143,7 +143,7 @@ class StateCopyTest {
         Files.createSymbolicLink(state.resolve(SqliteStore.FILE_NAME), moved);
         assertThatThrownBy(() -> StateCopy.of(state, place, clock, () -> {}))
                 .isInstanceOf(LinkRefusedException.class)
-                .hasMessageContaining("state.db is a link");
+                .hasMessageContaining("state.db is a symbolic link");
 
         Files.move(
                 moved, state.resolve(SqliteStore.FILE_NAME), StandardCopyOption.REPLACE_EXISTING);

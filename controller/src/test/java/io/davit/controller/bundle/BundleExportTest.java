@@ -145,14 +145,15 @@ class BundleExportTest {
         Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
         Files.createSymbolicLink(folder, elsewhere);
         assertThatThrownBy(() -> export("a.tar", true, Map.of()))
-                .hasMessage(folder + " is not a folder to work in: it is a link");
+                .hasMessage(
+                        "cannot use " + folder + " as a working directory: it is a symbolic link");
         assertThat(elsewhere).isEmptyDirectory();
 
         Files.delete(folder);
         Files.createDirectory(folder);
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxr-x"));
         assertThatThrownBy(() -> export("a.tar", true, Map.of()))
-                .hasMessageContaining("others may write there (rwxrwxr-x)");
+                .hasMessageContaining("other users can write to it (rwxrwxr-x)");
 
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
         assertThat(export("a.tar", true, Map.of()).contents()).as("one to go on in").hasSize(3);
@@ -173,7 +174,7 @@ class BundleExportTest {
         assertThat(directory.resolve("a.tar")).doesNotExist();
         Files.writeString(directory.resolve("b.tar"), "mine");
         assertThatThrownBy(() -> export("b.tar", true, Map.of()))
-                .hasMessageContaining("exists already");
+                .hasMessageContaining("already exists");
         assertThat(directory.resolve("b.tar")).hasContent("mine");
     }
 }

@@ -124,7 +124,7 @@ class BundleTest {
                                                 .remedy())
                                 .contains("davit artifacts import"));
         assertThatThrownBy(() -> store.stage(TestBundles.artifacts().getLast()))
-                .hasMessageContaining("not held any more");
+                .hasMessageContaining("no longer in the controller's cache");
         assertThat(taken(bundle.tar()).added()).isEqualTo(4);
         assertThat(catalog.packageSets()).hasSize(1);
     }
@@ -180,36 +180,38 @@ class BundleTest {
                         StandardCharsets.UTF_8);
         Map<String, String> spoilt =
                 Map.ofEntries(
-                        Map.entry(text.replace("\"format\":1", "\"format\":2"), "its format is 2"),
+                        Map.entry(text.replace("\"format\":1", "\"format\":2"), "it has format 2"),
                         Map.entry(
                                 text.replace("\"kind\":\"etcd\"", "\"kind\":\"kernel\""),
-                                "no such kind"),
+                                "its kind is unknown"),
                         Map.entry(text.replace("\"format\":1", "\"format\":1,\"more\":1"), "more"),
                         Map.entry(
                                 text.replace("\"fileName\":\"k3s\"", "\"fileName\":\"../k3s\""),
-                                "no file of this kind has this name"),
+                                "its file name is not valid for this kind"),
                         Map.entry(
                                 text.replace(
                                         "\"version\":\"v1.34.1+k3s1\"", "\"version\":\"../..\""),
-                                "its version is \"../..\", not one such as v1.34.1+k3s1"),
+                                "its version is \"../..\"; expected a version such as"
+                                        + " v1.34.1+k3s1"),
                         Map.entry(
                                 text.replace("\"arch\":\"amd64\"", "\"arch\":\"riscv\""),
                                 "neither amd64 nor arm64"),
                         Map.entry(
                                 text.replace("debian-12", "debian-9"),
-                                "its version is \"debian-9\", not one of debian-12, debian-13"),
+                                "its version is \"debian-9\"; expected one of debian-12,"
+                                        + " debian-13"),
                         Map.entry(
                                 text.replace("2026-11-23", "yesterday"),
-                                "its madeOn is \"yesterday\", not a date"),
+                                "its field madeOn is \"yesterday\"; expected a date"),
                         Map.entry(
                                 text.replaceFirst("\"sizeBytes\":\\d+", "\"sizeBytes\":-1"),
-                                "its size is -1"),
+                                "its size of -1 bytes is out of range"),
                         Map.entry(
                                 text.replaceFirst(
                                         "\"sizeBytes\":\\d+", "\"sizeBytes\":99999999999"),
-                                "its size is 99999999999"),
+                                "its size of 99999999999 bytes is out of range"),
                         Map.entry(text.replace("\"items\":[", "\"items\":[],\"x\":["), "x"),
-                        Map.entry("[]", "its format is 0"),
+                        Map.entry("[]", "it has format 0"),
                         Map.entry("no json", "cannot read JSON"));
         for (var entry : spoilt.entrySet()) {
             isRefused(bundle.tar(TestBundles.bytes(entry.getKey())), entry.getValue());
@@ -219,13 +221,13 @@ class BundleTest {
     @Test
     void whatTheManifestDoesNotNameOrNamesTwiceIsRefused() throws Exception {
         bundle.files.put("k3s/v1.34.1+k3s1/install.sh", new byte[] {1});
-        isRefused(bundle.tar(), "does not name its k3s/v1.34.1+k3s1/install.sh");
+        isRefused(bundle.tar(), "does not list the file k3s/v1.34.1+k3s1/install.sh");
         bundle = new TestBundles();
         bundle.files.remove("etcd/v3.5.16/SHA256SUMS");
-        isRefused(bundle.tar(), "where the manifest has etcd/v3.5.16/SHA256SUMS");
+        isRefused(bundle.tar(), "where the manifest lists etcd/v3.5.16/SHA256SUMS");
         bundle = new TestBundles();
         bundle.items.add(bundle.items.getFirst());
-        isRefused(bundle.tar(), "is there twice");
+        isRefused(bundle.tar(), "is listed twice");
         isRefused(TestBundles.tar(bundle.files), "does not begin with manifest.json");
     }
 
@@ -235,7 +237,7 @@ class BundleTest {
         bundle.files.put("k3s/v1.34.1+k3s1/k3s", k3s);
         isRefused(bundle.tar(), "the manifest says");
         bundle.files.put("k3s/v1.34.1+k3s1/k3s", new byte[1 << 20]);
-        isRefused(bundle.tar(), "has 1048576 bytes, the manifest says 15");
+        isRefused(bundle.tar(), "has 1048576 bytes, but the manifest says 15");
     }
 
     /** Whoever makes a manifest that fits still has not the publisher's checksum. */
@@ -246,18 +248,18 @@ class BundleTest {
         bundle.items.removeIf(item -> item.kind().equals("k3s-images"));
         bundle.files.remove("k3s/v1.34.1+k3s1/k3s-airgap-images-amd64.tar.zst");
         bundle.add("k3s", TestBundles.K3S, "amd64", "k3s", TestBundles.bytes("another"), Map.of());
-        isRefused(bundle.tar(), "not the one that its publisher's checksums are for");
+        isRefused(bundle.tar(), "does not match the publisher's checksum");
         bundle = new TestBundles();
         bundle.items.removeIf(item -> item.kind().equals("etcd-checksums"));
         bundle.files.remove("etcd/v3.5.16/SHA256SUMS");
-        isRefused(bundle.tar(), "no checksums of their publisher");
+        isRefused(bundle.tar(), "does not contain the publisher's checksums");
     }
 
     @Test
     void imagesWithoutTheirProgramAreRefused() throws Exception {
         bundle.items.removeFirst();
         bundle.files.remove("k3s/v1.34.1+k3s1/k3s");
-        isRefused(bundle.tar(), "images of K3s without");
+        isRefused(bundle.tar(), "K3s images but not the K3s binary");
     }
 
     private void set(byte[] content, String why) throws IOException {
@@ -281,16 +283,16 @@ class BundleTest {
                 "the manifest says");
         set(
                 TestBundles.set(text -> text.replace("./haproxy", "./../haproxy")),
-                "its index has the file \"../haproxy");
+                "its package index lists the file \"../haproxy");
         set(
                 TestBundles.set(text -> text.replace("SHA256: ", "SHA256: 0")),
-                "not the one of its index");
+                "does not match the package index");
         set(
                 TestBundles.set(text -> text.replace("Architecture: amd64", "Architecture: arm64")),
-                "is for arm64");
+                "is for the wrong architecture arm64");
         set(
                 TestBundles.set(text -> text.substring(text.indexOf("\n\n") + 2)),
-                "does not name its haproxy");
+                "does not list the file haproxy");
         set(
                 TestBundles.set(text ->
                         text
@@ -299,7 +301,7 @@ class BundleTest {
                                         "more_1_amd64.deb",
                                         1,
                                         "00")),
-                "has no more_1_amd64.deb");
+                "does not contain more_1_amd64.deb");
         set(TestBundles.set(text -> text + text), "twice");
         set(TestBundles.bytes("no tar"), "it is cut");
         set(

@@ -57,7 +57,9 @@ class ChosenVersionsTest {
         assertThat(planned.notes())
                 .isEqualTo(
                         new VersionNotes(
-                                "newest stable on 2026-11-23", "goes with K3s v1.34", List.of()));
+                                "newest stable on 2026-11-23",
+                                "the default for K3s v1.34",
+                                List.of()));
         bench.planned(ClusterBench.BARE);
         assertThat(audited("davit.operator.v1.Clusters/Plan"))
                 .singleElement()
@@ -84,7 +86,7 @@ class ChosenVersionsTest {
         var again = bench.planned(ClusterBench.BARE);
         assertThat(versions(again)).isEqualTo("v1.34.1+k3s1 and etcd 3.6.14");
         assertThat(again.changes()).isEmpty();
-        assertThat(again.notes().k3s()).isEqualTo("kept since the cluster was accepted");
+        assertThat(again.notes().k3s()).isEqualTo("unchanged from the accepted spec");
         String named =
                 ClusterBench.BARE.replace(
                         "  network:", "  k3s: {version: v1.34.1+k3s1}\n  network:");
@@ -210,7 +212,7 @@ class ChosenVersionsTest {
                 .extracting(Problem::code, Problem::remedy)
                 .containsExactly(
                         "unknown-k3s-version",
-                        "nearest are v1.34.2+k3s1, v1.34.1+k3s1, v1.33.5+k3s1; davit versions lists"
-                                + " more");
+                        "the closest versions are v1.34.2+k3s1, v1.34.1+k3s1, v1.33.5+k3s1; `davit"
+                                + " versions` lists more");
     }
 }

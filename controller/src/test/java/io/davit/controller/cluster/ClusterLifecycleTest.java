@@ -118,8 +118,8 @@ class ClusterLifecycleTest {
         assertThat(((Refused) ask(apply(Specs.SMALL))).why())
                 .extracting(Blocker::remedy)
                 .contains(
-                        "first write k3s.version: v1.33.x+k3s1, the newest that davit versions"
-                                + " lists, and apply");
+                        "first set k3s.version: v1.33.x+k3s1 in the spec, using the newest patch"
+                                + " that `davit versions` lists, and apply");
     }
 
     /** The snapshot is of what ran, whatever the next file says. */
@@ -239,7 +239,10 @@ class ClusterLifecycleTest {
     void aPlanThatIsNoLongerTheOneThatWasSeenIsRefused() throws Exception {
         assertThat(((Refused) ask(apply(Specs.SMALL, Set.of(), "seen", ""))).why())
                 .singleElement()
-                .satisfies(it -> assertThat(it.cause()).isEqualTo("the plan is no longer seen"));
+                .satisfies(it ->
+                        assertThat(it.cause())
+                                .isEqualTo(
+                                        "the plan has changed and no longer has the digest seen"));
     }
 
     @Test
@@ -273,11 +276,11 @@ class ClusterLifecycleTest {
                         "  registries: {mirrors: {\"*\": {endpoint:"
                                 + " [\"https://m.example.test\"]}}}\n"
                                 + "  network:");
-        refused(maintainer, passing, "k3s.agent.kubelet-arg needs access level admin");
-        refused(maintainer, mirrored, "registries.mirrors.* needs access level admin");
+        refused(maintainer, passing, "k3s.agent.kubelet-arg needs the access level admin");
+        refused(maintainer, mirrored, "registries.mirrors.* needs the access level admin");
         assertThat(bench.lifecycle.run(maintainer, apply(Specs.SMALL))).isInstanceOf(Started.class);
         bench.idle();
-        refused(maintainer, mirrored, "registries.mirrors.* needs access level admin");
+        refused(maintainer, mirrored, "registries.mirrors.* needs the access level admin");
         assertThat(ask(apply(mirrored)).toString())
                 .as("an admin has the right, and is told of something else")
                 .contains("--allow-downtime")
@@ -340,10 +343,10 @@ class ClusterLifecycleTest {
         }
         var asks = (AsksFirst) reboot("");
         assertThat(asks.plan().outline())
-                .contains("1. members of etcd, one after another: e1", "2. worker w1");
+                .contains("1. etcd members, one at a time: e1", "2. worker w1");
         assertThat(((Refused) reboot("another")).why())
                 .extracting(Blocker::cause)
-                .containsExactly("the plan is no longer another");
+                .containsExactly("the plan has changed and no longer has the digest another");
 
         var started = (Started) reboot(asks.plan().digest());
         bench.idle();

@@ -24,7 +24,7 @@ class KnownClustersTest {
                     .extracting(Status::trailersFromThrowable)
                     .isNotNull()
                     .extracting(RemedyNotice::in)
-                    .isEqualTo(Optional.of("davit clusters lists them"));
+                    .isEqualTo(Optional.of("run `davit clusters` to list the clusters"));
             assertThatCode(() -> KnownClusters.require(bench.stored, "small", _ -> true))
                     .doesNotThrowAnyException();
             assertThatCode(() -> KnownClusters.require(bench.stored, "", _ -> true))

@@ -66,7 +66,7 @@ class ManyNodesTest {
                     .satisfies(why -> {
                         assertThat(why.host()).isEqualTo("w2");
                         assertThat(why.cause()).contains("only the first 1000 nodes");
-                        assertThat(why.remedy()).contains("davit agents upgrade");
+                        assertThat(why.remedy()).contains("run `davit agents upgrade`");
                     });
         }
         assertThat(bench.apply(Specs.SMALL)).isInstanceOf(NothingToDo.class);

@@ -232,7 +232,8 @@ class PoolJoinsTest {
         look(2);
         bench.idle();
         assertThat(works(good)).isTrue();
-        assertThat(owed(old).why()).contains("not ours: /etc/rancher is there; move it");
+        assertThat(owed(old).why())
+                .contains("not managed by Davit: /etc/rancher is there; move it");
     }
 
     @Test
@@ -277,14 +278,15 @@ class PoolJoinsTest {
                 .satisfies(problem -> {
                     assertThat(problem.path()).isEqualTo("pools[0].max");
                     assertThat(problem.message())
-                            .contains("at most 1 hosts")
+                            .contains("cannot lower max of pool web to 1")
                             .contains(names.get(0), names.get(1));
                 });
         var none = (ClusterLifecycle.Invalid) bench.plan(Specs.SMALL);
         assertThat(none.problems())
                 .singleElement()
                 .satisfies(problem ->
-                        assertThat(problem.message()).contains("cannot go: it has 2 hosts"));
+                        assertThat(problem.message())
+                                .contains("cannot remove pool web: it still has 2 hosts"));
         assertThat(bench.plan(WEB.replace("max: 4", "max: 2")))
                 .isInstanceOf(ClusterLifecycle.Planned.class);
     }

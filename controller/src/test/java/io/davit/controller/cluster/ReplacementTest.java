@@ -188,8 +188,8 @@ class ReplacementTest {
         assertThat(ids.indexOf("s1/node/delete"))
                 .isBetween(0, ids.indexOf("s1/control-plane/service.k3s"));
         assertThat(plan.warnings())
-                .anyMatch(it -> it.startsWith("s1: ") && it.contains("a certificate for etcd"))
-                .anyMatch(it -> it.startsWith("x1: ") && it.contains("the endpoint's address"));
+                .anyMatch(it -> it.startsWith("s1: ") && it.contains("an etcd certificate"))
+                .anyMatch(it -> it.startsWith("x1: ") && it.contains("the endpoint address"));
         assertThat(bench.lifecycle.run(ClusterBench.ANN, both)).isInstanceOf(Started.class);
         bench.idle();
 
@@ -262,8 +262,8 @@ class ReplacementTest {
 
     @Test
     void whatCannotBeReplacedIsToldBeforeAnythingIsTouched() throws Exception {
-        assertThat(causes("w1")).contains("w1: cannot replace it: its machine");
-        assertThat(causes("w9")).contains("w9: cannot replace it: the spec has no host");
+        assertThat(causes("w1")).contains("w1: cannot replace the host: its current machine");
+        assertThat(causes("w9")).contains("w9: cannot replace the host: the spec has no host");
         installAnew();
         assertThat(causes("w2")).isEmpty();
     }

@@ -118,10 +118,10 @@ class RestoreSnapshotTest {
     void anotherPlanThanTheOneThatWasSeenIsLookedAtAgain() throws Exception {
         assertThat(((ClusterLifecycle.Refused) ask(snapshot, "ab")).why())
                 .extracting(Blocker::cause)
-                .containsExactly("the plan is no longer ab");
+                .containsExactly("the plan has changed and no longer has the digest ab");
         assertThat(((ClusterLifecycle.Refused) ask("another", "")).why())
                 .extracting(Blocker::cause)
-                .containsExactly("this controller does not hold snapshot another of cluster small");
+                .containsExactly("this controller has no snapshot another of cluster small");
     }
 
     @Test
@@ -180,7 +180,7 @@ class RestoreSnapshotTest {
 
         assertThat(bench.lifecycle.run(ClusterBench.ANN, new Request.TakeSnapshot("small")))
                 .asString()
-                .contains("a restore is under way");
+                .contains("a restore is in progress");
     }
 
     @Test
@@ -238,7 +238,7 @@ class RestoreSnapshotTest {
         var asked = ask(snapshot, "", Optional.of(then));
         var plan = ((ClusterLifecycle.AsksFirst) asked).plan();
         assertThat(plan.warnings())
-                .contains("k3s goes back from v1.35.0+k3s1 to v1.34.1+k3s1 on all hosts");
+                .contains("K3s is rolled back from v1.35.0+k3s1 to v1.34.1+k3s1 on all hosts");
         ends(ask(snapshot, plan.digest(), Optional.of(then)));
 
         assertThat(versions()).containsOnly("v1.34.1+k3s1");
@@ -258,7 +258,10 @@ class RestoreSnapshotTest {
 
         assertThat(bench.planned(Specs.SMALL).plan().blockers())
                 .extracting(Blocker::remedy)
-                .anyMatch(it -> it.endsWith("theirs: davit etcd restore SNAPSHOT"));
+                .anyMatch(it ->
+                        it.endsWith(
+                                "`davit etcd restore SNAPSHOT`, because too few members still have"
+                                        + " their data"));
         ends(ask(snapshot, seen().digest()));
     }
 }

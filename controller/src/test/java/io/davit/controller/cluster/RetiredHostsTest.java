@@ -152,7 +152,7 @@ class RetiredHostsTest {
         assertThat(wipedAt()).isPresent();
         assertThat(told())
                 .satisfiesExactly(
-                        first -> assertThat(first).contains("its agent gave no result"),
+                        first -> assertThat(first).contains("the agent returned no result"),
                         second -> assertThat(second).startsWith("wiped: "));
     }
 
@@ -169,7 +169,7 @@ class RetiredHostsTest {
         assertThat(told())
                 .singleElement()
                 .asString()
-                .contains("failed: it is retired and cannot be wiped: a foreign mount point");
+                .contains("failed: cannot clean up the retired host: a foreign mount point");
         bench.clock.advance(Duration.ofMinutes(2));
         retired.look();
         assertThat(wipedAt()).isPresent();

@@ -118,7 +118,7 @@ class SpareMachinesTest {
         assertThat(bench.fleet().passwordOf("w2")).contains(next);
         assertThat(bench.fleet().totalStarts()).isEqualTo(starts + 1);
         assertThat(bench.fleet().violations()).isEmpty();
-        assertThat(events()).singleElement().asString().contains(ADDRESS, "takes its place");
+        assertThat(events()).singleElement().asString().contains(ADDRESS, "replaces the host");
         assertThat(bench.planned(SPEC).plan().steps())
                 .as("what an apply would mend")
                 .isNotEmpty()
@@ -135,7 +135,7 @@ class SpareMachinesTest {
         var answer = bench.apply(SPEC);
         assertThat(answer).isInstanceOf(NothingToDo.class);
         assertThat(((NothingToDo) answer).plan().warnings())
-                .anyMatch(it -> it.contains("write address: " + ADDRESS + " into"));
+                .anyMatch(it -> it.contains("set address: " + ADDRESS + " for host w2"));
         apply(SPEC.replace("disk: ssd", "disk: nvme"));
         assertThat(bound("w2")).isEqualTo(next);
         assertThat(bench.clusters.specYaml("small").orElseThrow())
@@ -190,7 +190,7 @@ class SpareMachinesTest {
         }
         bench.fleet().powerOff(lost);
         assertThat(after(LONG)).isEmpty();
-        assertThat(events()).hasSize(2).allMatch(it -> it.endsWith("hosts are away"));
+        assertThat(events()).hasSize(2).allMatch(it -> it.endsWith("hosts are offline"));
         bench.fleet().powerOn(bound("w1"));
         assertThat(after(AGAIN)).hasSize(1);
     }
@@ -203,7 +203,7 @@ class SpareMachinesTest {
         assertThat(events())
                 .singleElement()
                 .asString()
-                .contains("no server says that its kubelet is silent");
+                .contains("no server reports that its kubelet has stopped responding");
 
         bench.fleet().powerOff(lost);
         bench.fleet().powerOn(lost);
@@ -290,7 +290,7 @@ class SpareMachinesTest {
         assertThat(events())
                 .singleElement()
                 .asString()
-                .contains("no spare machine takes its place: none is there");
+                .contains("not replaced by a spare machine: no spare machine has");
         spare(ADDRESS);
         assertThat(after(Duration.ofMinutes(4))).isEmpty();
         assertThat(after(Duration.ofMinutes(2))).hasSize(1);
@@ -311,7 +311,7 @@ class SpareMachinesTest {
         bench.idle();
         bench.fleet().powerOff(lost);
         assertThat(after(LONG)).isEmpty();
-        assertThat(events()).singleElement().asString().endsWith("has not come to its end");
+        assertThat(events()).singleElement().asString().endsWith("has not finished");
         bench.apply(SPEC);
         bench.idle();
         assertThat(after(AGAIN)).hasSize(1);

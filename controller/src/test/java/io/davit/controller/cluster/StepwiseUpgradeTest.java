@@ -83,7 +83,7 @@ class StepwiseUpgradeTest {
         assertThat(seen.spec().k3sVersion()).hasToString(NEW);
         assertThat(seen.plan().outline())
                 .startsWith("k3s " + OLD + " → " + BETWEEN)
-                .contains("then, once all hosts are well, in the same way: k3s " + NEW);
+                .contains("when all hosts are healthy, repeat these steps for k3s " + NEW);
 
         var operation = ended(yaml);
 
@@ -126,7 +126,7 @@ class StepwiseUpgradeTest {
                 .extracting(Problem::message)
                 .singleElement()
                 .asString()
-                .startsWith("on the way there: K3s v1.28.4+k3s1 has no key");
+                .startsWith("at an intermediate version: K3s v1.28.4+k3s1 has no key");
         assertThat(versions()).containsExactly("v1.27.1+k3s1");
     }
 

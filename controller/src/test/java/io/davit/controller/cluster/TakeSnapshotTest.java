@@ -111,9 +111,9 @@ class TakeSnapshotTest {
         assertThat(((ClusterLifecycle.Refused) ask()).why())
                 .extracting(Blocker::host, Blocker::cause)
                 .containsExactly(
-                        org.assertj.core.api.Assertions.tuple("e1", "it is away"),
-                        org.assertj.core.api.Assertions.tuple("e2", "it is away"),
-                        org.assertj.core.api.Assertions.tuple("e3", "it is away"));
+                        org.assertj.core.api.Assertions.tuple("e1", "the host is offline"),
+                        org.assertj.core.api.Assertions.tuple("e2", "the host is offline"),
+                        org.assertj.core.api.Assertions.tuple("e3", "the host is offline"));
         assertThat(bench.clusters.running("small")).isEmpty();
     }
 

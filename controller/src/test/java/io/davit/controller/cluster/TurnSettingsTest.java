@@ -64,8 +64,7 @@ class TurnSettingsTest {
     private static Request file(String version, String settings, String digest) {
         String yaml =
                 Specs.SMALL.replace(NEW, version)
-                        + "  pools: [{name: web, role: worker, max: 4}]\n"
-                        + "  upgrade: {"
+                        + "  pools: [{name: web, role: worker, max: 4}]\n  upgrade: {"
                         + settings
                         + "}\n";
         return new Request.Apply(
@@ -140,7 +139,7 @@ class TurnSettingsTest {
         var paused = upgrade(WINDOW);
 
         assertThat(paused.causes().getFirst().remedy())
-                .contains("by itself on Tue 2026-11-24 11:00 UTC");
+                .contains("resumes automatically on Tue 2026-11-24 11:00 UTC");
         assertThat(afterDays(0)).isEqualTo(OperationState.PAUSED);
         assertThat(upgraded()).isEmpty();
         assertThat(bench.fleet().applied()).anyMatch(it -> it.contains("w2/worker/fetch.k3s"));
@@ -198,7 +197,7 @@ class TurnSettingsTest {
         bench.fleet().api().unwell.add("db");
 
         assertThat(((AsksFirst) ask(file(NEW, check, ""))).plan().concerns())
-                .anyMatch(it -> it.cause().contains("StatefulSet shop/db does not pass"));
+                .anyMatch(it -> it.cause().contains("StatefulSet shop/db is failing"));
         assertThat(upgrade(check).state()).isEqualTo(OperationState.FAILED);
         assertThat(upgraded()).isEmpty();
     }
@@ -297,7 +296,7 @@ class TurnSettingsTest {
             assertThat(goBack(snapshot, before).state()).isEqualTo(OperationState.FAILED);
         }
 
-        assertThat(ask(file(OLD, "", ""))).asString().contains("k3s cannot go back to " + OLD);
+        assertThat(ask(file(OLD, "", ""))).asString().contains("cannot downgrade K3s to " + OLD);
         assertThat(upgrade("").state()).isEqualTo(OperationState.DONE);
         assertThat(goBack(snapshot, before).state()).isEqualTo(OperationState.DONE);
     }
@@ -310,7 +309,8 @@ class TurnSettingsTest {
 
         assertThat(resumed()).isEqualTo(OperationState.DONE);
 
-        assertThat(wayBack()).startsWith("davit etcd restore " + snapshot + " --with-versions");
+        assertThat(wayBack())
+                .startsWith("run `davit etcd restore " + snapshot + " --with-versions");
     }
 
     @Test
@@ -336,7 +336,7 @@ class TurnSettingsTest {
 
         bench.fleet().fault("e1/etcd/service.etcd", new StepOutcome.Blocked("it hangs", "end it"));
         assertThat(goBack(newer, after).state()).isEqualTo(OperationState.FAILED);
-        assertThat(ask(file(OLD, "", ""))).asString().contains("first write k3s.version: " + NEW);
+        assertThat(ask(file(OLD, "", ""))).asString().contains("first set k3s.version: " + NEW);
         assertThat(upgrade("").state()).isEqualTo(OperationState.DONE);
     }
 
@@ -410,7 +410,7 @@ class TurnSettingsTest {
     void k3sGetsNoOtherVersionWhileAMemberIsAway() throws Exception {
         bench.fleet().powerOff(bench.clusters.load("small").bindings().host("e2").orElseThrow());
 
-        assertThat(ask(file(NEW, "", ""))).asString().contains("all members of etcd are here");
+        assertThat(ask(file(NEW, "", ""))).asString().contains("all etcd members to be online");
     }
 
     @Test

@@ -110,7 +110,7 @@ class UpgradeSafeguardsTest {
 
         assertThat(apply(file(NEXT, "soak: 1m"))).isEqualTo(OperationState.INCOMPLETE);
 
-        assertThat(ended().causes()).asString().contains("w1", "since its turn");
+        assertThat(ended().causes()).asString().contains("w1", "since this operation changed it");
         assertThat(resumed()).isEqualTo(OperationState.INCOMPLETE);
         assertThat(versions().getLast()).isEqualTo(OLD);
         apply(file(NEXT, "soak: 1m"));
@@ -224,17 +224,17 @@ class UpgradeSafeguardsTest {
     @ValueSource(strings = {"", "pauseAfter: servers"})
     void aPatchGoesBackByTheFile(String settings) throws Exception {
         assertThat(bench.planned(file(PATCH, settings)).plan().outline().getLast())
-                .contains("k3s.version: " + OLD + " again and apply, and nothing is lost");
+                .contains("k3s.version: " + OLD + " again and apply; no data is lost");
         if (apply(file(PATCH, settings)) == OperationState.PAUSED) {
             bench.operations.cancel(operation);
         }
-        assertThat(wayBack()).startsWith("write the k3s.version of before");
+        assertThat(wayBack()).startsWith("set the previous k3s.version");
         bench.fleet().write("later");
         bench.fleet().api().unwell.add("db");
 
         assertThat(((AsksFirst) ask(file(OLD, CLOSED), "")).plan().concerns())
                 .asString()
-                .contains("k3s goes back");
+                .contains("k3s is downgraded");
         assertThat(apply(file(OLD, CLOSED))).isEqualTo(OperationState.DONE);
 
         assertThat(versions()).containsOnly(OLD);
@@ -262,7 +262,7 @@ class UpgradeSafeguardsTest {
                         .plan();
 
         assertThat(plan.warnings()).asString().contains("shop/alone", "shop/db-0");
-        assertThat(plan.outline()).anyMatch(it -> it.contains("after 5 minutes are deleted"));
+        assertThat(plan.outline()).anyMatch(it -> it.contains("after 5 minutes, they are deleted"));
     }
 
     @Test
@@ -274,7 +274,7 @@ class UpgradeSafeguardsTest {
         assertThat(ask(file(NEXT, ""), ""))
                 .isInstanceOf(ClusterLifecycle.Refused.class)
                 .asString()
-                .contains("w2", "0.0.9", "no such action", "davit agents upgrade");
+                .contains("w2", "0.0.9", "no such action", "run `davit agents upgrade`");
     }
 
     @Test
@@ -298,7 +298,7 @@ class UpgradeSafeguardsTest {
 
         bench.fleet().kill(bench.bench.id("w1"), "worker", "k3s-agent");
 
-        assertThat(ask(file(NEXT, HOLD), "")).asString().contains("only in a cluster that is well");
+        assertThat(ask(file(NEXT, HOLD), "")).asString().contains("requires a healthy cluster");
     }
 
     @Test

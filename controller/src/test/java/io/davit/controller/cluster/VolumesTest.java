@@ -236,7 +236,7 @@ class VolumesTest {
     void anOlderAgentGetsARemovalOnlyWithTheExplicitOption() throws Exception {
         bench.fleet().withoutFeatures(w2);
 
-        assertThat(refusal(ask(WITHOUT_W2, KEEP)).remedy()).contains("davit agents upgrade");
+        assertThat(refusal(ask(WITHOUT_W2, KEEP)).remedy()).contains("run `davit agents upgrade`");
         assertThat(bench.fleet().stored(w2)).containsExactly(DB);
 
         assertThat(text(carryOut(WITHOUT_W2, ERASE)))

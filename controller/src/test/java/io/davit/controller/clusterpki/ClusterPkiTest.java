@@ -142,9 +142,9 @@ class ClusterPkiTest {
         assertThat(prod.version(MaterialNames.K3S_SERVER_PASSWORD)).isEqualTo(1);
         assertThat(prod.digests(HOST, "worker.token", true, content)).isPresent();
         assertThatThrownBy(() -> material.rotateAgentToken("prod", new AgentToken(4, Map.of())))
-                .hasMessageContaining("it has 2");
+                .hasMessageContaining("the current version is 2");
         assertThatThrownBy(() -> material.rotateAgentToken("other", next))
-                .hasMessageContaining("cannot make version 2");
+                .hasMessageContaining("cannot create version 2");
     }
 
     private String certified(String issuer) throws CertificateRefusedException {
@@ -238,9 +238,9 @@ class ClusterPkiTest {
         }
         var tooFar = new ServerCredentials(4, 1, 1, Map.of());
         assertThatThrownBy(() -> material.serverCredentials("prod", tooFar))
-                .hasMessageContaining("it has 2");
+                .hasMessageContaining("the current version is 2");
         assertThatThrownBy(() -> material.serverCredentials("other", next))
-                .hasMessageContaining("cannot make version 2");
+                .hasMessageContaining("cannot create version 2");
     }
 
     @Test
@@ -362,7 +362,7 @@ class ClusterPkiTest {
                         List.of("clientAuth"),
                         Duration.ofDays(1));
         assertThatThrownBy(() -> hosts.issue("prod", HOST, otherCa, csr))
-                .hasMessageContaining("another CA");
+                .hasMessageContaining("refers to a CA that cluster");
         for (String issuer : List.of("client-ca", "signing/etcd", "")) {
             var unknown =
                     new CertificateProfile(
@@ -449,7 +449,7 @@ class ClusterPkiTest {
                 .isEqualTo("CN=eve@example.test,O=qa,O=dev");
         for (String taken : List.of("system:masters", "davit:anna", "a b", "", "x".repeat(65))) {
             assertThatThrownBy(() -> KubernetesUser.of("eve", List.of(taken), "anna"))
-                    .hasMessageContaining("want A-Z");
+                    .hasMessageContaining("characters from A-Z");
         }
     }
 

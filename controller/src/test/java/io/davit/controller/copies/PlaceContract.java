@@ -80,7 +80,7 @@ abstract class PlaceContract {
         putByHand(NAME, "somebody's notes");
         assertThatThrownBy(() -> write(NAME, new byte[1]))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("it exists, and none is ever overwritten");
+                .hasMessageContaining("it already exists, and Davit does not overwrite it");
         assertThat(read(NAME)).asString().isEqualTo("somebody's notes");
         assertThat(place.names()).containsExactly(NAME);
     }

@@ -125,7 +125,7 @@ class SnapshotCopiesTest {
         take("prod", name(3));
         assertThat(copies.look()).isEqualTo(LATER);
         assertThat(held.safekeeping.copyProblem("prod").orElseThrow())
-                .contains("there is no folder " + place);
+                .contains("directory " + place + " does not exist");
         assertThat(held.safekeeping.copied("prod").orElseThrow().name()).isEqualTo(name(1));
 
         Files.move(mounted, place);
@@ -149,7 +149,7 @@ class SnapshotCopiesTest {
                         10);
         onTheSameDisk.look();
         assertThat(held.safekeeping.copyProblem("prod").orElseThrow())
-                .contains("nothing is mounted there");
+                .contains("mount another disk or a network share there");
         assertThat(there()).isEmpty();
     }
 
@@ -187,7 +187,7 @@ class SnapshotCopiesTest {
         assertThat(copies(held, List.of("prod", "test"), 10).look()).isEqualTo(LATER);
         assertThat(there()).containsExactly("test-" + name(2) + ".snapshot");
         assertThat(held.safekeeping.copyProblem("prod").orElseThrow())
-                .contains("it was changed or cut");
+                .contains("it was modified or truncated");
         assertThat(held.safekeeping.copyProblem("test")).isEmpty();
     }
 
@@ -208,7 +208,8 @@ class SnapshotCopiesTest {
         Files.delete(words);
         var copies = copies(held, List.of("prod"), 10);
         copies.look();
-        assertThat(held.safekeeping.copyProblem("prod")).contains("there is no " + words);
+        assertThat(held.safekeeping.copyProblem("prod"))
+                .contains("the file " + words + " does not exist");
         passphrase("short");
         copies.look();
         assertThat(held.safekeeping.copyProblem("prod").orElseThrow()).contains("12 characters");

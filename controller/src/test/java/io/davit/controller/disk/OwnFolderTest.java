@@ -16,11 +16,11 @@ class OwnFolderTest {
     @Test
     void aFileIsNoneAndAFolderOfSomebodyElseNeither() throws Exception {
         Path file = Files.createFile(directory.resolve("file"));
-        assertThat(OwnFolder.make(file)).contains("it is not a folder");
+        assertThat(OwnFolder.make(file)).contains("it is not a directory");
 
         assumeTrue(System.getProperty("user.name").equals("root"));
         Path folder = Files.createDirectory(directory.resolve("folder"));
         AtomicFiles.chown(folder, new AtomicFiles.Ownership("nobody", "root"));
-        assertThat(OwnFolder.make(folder)).contains("it is nobody's, not root's");
+        assertThat(OwnFolder.make(folder)).contains("it is owned by nobody, not by root");
     }
 }

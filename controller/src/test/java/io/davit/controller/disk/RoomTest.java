@@ -25,7 +25,7 @@ class RoomTest {
         try (var _ = room.promise(directory.resolve("a"), free / 3 * 2, 0)) {
             assertThatThrownBy(() -> room.promise(directory.resolve("b"), free / 3 * 2, 0))
                     .isInstanceOf(Room.NoRoomException.class)
-                    .hasMessageContaining("cannot write below " + directory + ": ");
+                    .hasMessageContaining("not enough disk space in " + directory + ": ");
         }
         room.promise(directory.resolve("b"), free / 3 * 2, 0).close();
     }

@@ -58,7 +58,7 @@ class PendingLimitTest {
             });
 
             assertThatThrownBy(() -> enrolments.enrol(attempt(token), Actor.controller()))
-                    .hasMessageContaining("1000 hosts wait for approval")
+                    .hasMessageContaining("1000 hosts are already waiting for approval")
                     .extracting(e -> Status.fromThrowable(e).getCode())
                     .isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
 

@@ -166,7 +166,7 @@ class PoolEnrolmentTest {
                 small,
                 "198.18.0.52",
                 Status.Code.RESOURCE_EXHAUSTED,
-                "has all 1 hosts that this token may bring");
+                "already has the 1 hosts that this token allows");
         join(large, "198.18.0.52");
     }
 
@@ -200,12 +200,12 @@ class PoolEnrolmentTest {
                 token,
                 "198.18.0.50",
                 Status.Code.RESOURCE_EXHAUSTED,
-                "another waits for approval there");
+                "another host with that address is waiting for approval");
         assertThatThrownBy(() ->
                         rig.foundation()
                                 .hosts()
                                 .approve(new HostId(waiting.id()), Actor.controller()))
-                .hasMessageContaining("is still that of host " + first);
+                .hasMessageContaining("still belongs to host " + first);
     }
 
     @Test
@@ -221,7 +221,7 @@ class PoolEnrolmentTest {
         rig.foundation().hosts().wiped(host, clock.instant());
         assertThatThrownBy(() -> enrol(token, key(), "198.18.0.50"))
                 .as("that it is wiped is its own word; one waits there already")
-                .hasMessageContaining("another waits for approval there");
+                .hasMessageContaining("another host with that address is waiting for approval");
         assertThat(enrol(token, key(), "198.18.0.51")).isInstanceOf(Enrolments.Enrolled.class);
     }
 
@@ -260,7 +260,11 @@ class PoolEnrolmentTest {
 
     @Test
     void aTokenWorksFromItsNetworkOnly() {
-        refused(token(request()), "198.19.0.1", Status.Code.PERMISSION_DENIED, "works from");
+        refused(
+                token(request()),
+                "198.19.0.1",
+                Status.Code.PERMISSION_DENIED,
+                "is valid only from");
     }
 
     @Test
@@ -272,7 +276,7 @@ class PoolEnrolmentTest {
                 token,
                 "198.18.0.52",
                 Status.Code.RESOURCE_EXHAUSTED,
-                "2 hosts have joined by it within a minute");
+                "rate limit of 2 hosts per minute");
         clock.advance(Duration.ofSeconds(31));
         join(token, "198.18.0.52");
         refused(token, "198.18.0.53", Status.Code.RESOURCE_EXHAUSTED, "its rate");
@@ -284,7 +288,7 @@ class PoolEnrolmentTest {
         clock.advance(Duration.ofDays(364));
         join(token, "198.18.0.50");
         clock.advance(Duration.ofDays(2));
-        refused(token, "198.18.0.51", Status.Code.PERMISSION_DENIED, "it expired at");
+        refused(token, "198.18.0.51", Status.Code.PERMISSION_DENIED, "the token expired at");
     }
 
     @Test
@@ -306,7 +310,7 @@ class PoolEnrolmentTest {
                         assertThat(it.getMembers()).isEqualTo(1);
                     });
         }
-        refused(token, "198.18.0.51", Status.Code.PERMISSION_DENIED, "it was revoked at");
+        refused(token, "198.18.0.51", Status.Code.PERMISSION_DENIED, "the token was revoked at");
         assertThat(members()).hasSize(1);
     }
 
@@ -327,13 +331,13 @@ class PoolEnrolmentTest {
     @Test
     void aPoolTokenNeedsAKnownPoolANetworkAndAMax() {
         notCreated(request().setPool("prod/wep"), "there is no pool prod/wep");
-        notCreated(request().setPool("prod"), "is not CLUSTER/POOL");
-        notCreated(request().clearCidr(), "give --cidr");
+        notCreated(request().setPool("prod"), "expected CLUSTER/POOL");
+        notCreated(request().clearCidr(), "add --cidr");
         notCreated(request().setCidr("0.0.0.0/0"), "/16 or longer");
         notCreated(request().setCidr("2001:db8::/32"), "/48");
-        notCreated(request().clearMaxMembers(), "give --max");
-        notCreated(request().setUses(2), "no uses");
-        notCreated(CreateTokenRequest.newBuilder().setMaxMembers(2), "name the pool");
+        notCreated(request().clearMaxMembers(), "add --max");
+        notCreated(request().setUses(2), "cannot have uses");
+        notCreated(CreateTokenRequest.newBuilder().setMaxMembers(2), "add --pool");
     }
 
     private void notCreated(CreateTokenRequest.Builder request, String why) {

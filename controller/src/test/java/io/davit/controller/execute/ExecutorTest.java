@@ -75,7 +75,7 @@ class ExecutorTest {
                                 "worker",
                                 "w1/worker/file.worker.token",
                                 "disk full",
-                                "mend the cause, then apply again or resume the operation"));
+                                "fix the cause, then apply again or resume the operation"));
         assertThat(bench.state(operation, "w1/worker/service.k3s-agent"))
                 .isEqualTo(StepState.SKIPPED);
         assertThat(bench.state(operation, "w2/worker/joined")).isEqualTo(StepState.CHANGED);
@@ -254,7 +254,7 @@ class ExecutorTest {
                 .singleElement()
                 .satisfies(cause -> {
                     assertThat(cause.cause())
-                            .contains("198.18.0.100 is on e1 and e2 at once")
+                            .contains("198.18.0.100 is on e1 and e2 at the same time")
                             .contains("IP protocol 112");
                     assertThat(cause.remedy()).contains("firewalls");
                 });
@@ -272,7 +272,7 @@ class ExecutorTest {
         assertThat(bench.plan(false).blockers())
                 .extracting(Blocker::cause)
                 .containsExactly(
-                        "virtual IP 198.18.0.100 is taken: a machine answers there that is no load"
+                        "virtual IP 198.18.0.100 is already in use by a machine that is not a load"
                                 + " balancer of this cluster");
     }
 
@@ -320,7 +320,9 @@ class ExecutorTest {
                 .satisfies(cause -> {
                     assertThat(cause.step()).isEqualTo("e1/etcd/service.etcd");
                     assertThat(cause.cause())
-                            .isEqualTo("quorum guard: 1 of 3 voters would serve, 2 are needed");
+                            .isEqualTo(
+                                    "etcd would lose its quorum: 1 of 3 voters would serve, 2 are"
+                                            + " needed");
                 });
         assertThat(bench.starts("e1", "etcd", "etcd")).isEqualTo(1);
 
@@ -400,7 +402,9 @@ class ExecutorTest {
                 .singleElement()
                 .satisfies(c ->
                         assertThat(c.cause())
-                                .startsWith("it ended well 3 times and is still needed"));
+                                .startsWith(
+                                        "the step succeeded 3 times, but the next plan still needs"
+                                                + " it"));
     }
 
     @Test
@@ -415,7 +419,7 @@ class ExecutorTest {
         assertThat(operation.state()).isEqualTo(OperationState.FAILED);
         assertThat(operation.causes())
                 .extracting(Blocker::cause)
-                .containsExactly("the agent refused: stale_epoch: epoch 0 is over");
+                .containsExactly("the agent refused the step: stale_epoch: epoch 0 is over");
     }
 
     @Test

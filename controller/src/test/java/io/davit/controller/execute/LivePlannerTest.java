@@ -110,7 +110,9 @@ final class LivePlannerTest {
         assertThat(plan.blockers()).isEmpty();
         assertThat(plan.away()).containsExactly("w1");
         assertThat(plan.warnings())
-                .anyMatch(it -> it.startsWith("w1: it counts as away") && it.contains("../zzz"));
+                .anyMatch(it ->
+                        it.startsWith("w1: the host is treated as offline")
+                                && it.contains("../zzz"));
         assertThat(plan.steps()).extracting(Step::host).contains("e1", "x1", "w2");
     }
 

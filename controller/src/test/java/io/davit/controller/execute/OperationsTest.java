@@ -148,7 +148,7 @@ class OperationsTest {
 
         assertThat(paused.state()).as("%s", paused.causes()).isEqualTo(OperationState.PAUSED);
         assertThat(paused.causes().getFirst().cause())
-                .isEqualTo("paused by the file (upgrade.pauseAfter)");
+                .isEqualTo("paused by upgrade.pauseAfter in the spec");
         assertThat(upgrade.bench.fleet.nodes())
                 .filteredOn(node -> node.kubeletVersion().equals("v1.34.1+k3s1"))
                 .extracting(NodeState::name)
@@ -204,8 +204,9 @@ class OperationsTest {
         operations.start(bench.accept(false));
 
         ended("op1");
-        assertThat(now.join()).anyMatch(text -> text.startsWith("the controller gets "));
-        assertThat(stored.join()).noneMatch(text -> text.startsWith("the controller gets "));
+        assertThat(now.join()).anyMatch(text -> text.startsWith("the controller is downloading "));
+        assertThat(stored.join())
+                .noneMatch(text -> text.startsWith("the controller is downloading "));
         assertThat(operations.steps("op1")).isEqualTo(bench.store.steps("op1"));
     }
 

@@ -31,7 +31,7 @@ class ProgressTest {
 
         assertThat(Progress.of(steps))
                 .isEqualTo(
-                        "2 restarts to go, next: w1; now s3/control-plane/await: node s3 is not"
+                        "2 restarts remaining, next: w1; now s3/control-plane/await: node s3 is not"
                                 + " ready");
     }
 }

@@ -104,7 +104,7 @@ final class RebootOperationTest {
                 .extracting(Blocker::host, Blocker::cause)
                 .contains(
                         org.assertj.core.groups.Tuple.tuple(
-                                "s1", "it has not come back within 15 min of its reboot"));
+                                "s1", "the host did not reconnect within 15 min of its reboot"));
         assertThat(ended.causes()).allMatch(it -> it.toString().contains("s1"));
         assertThat(names(bench))
                 .filteredOn(host -> reboots(bench, host) == 0)

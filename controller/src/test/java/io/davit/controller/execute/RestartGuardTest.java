@@ -67,8 +67,9 @@ class RestartGuardTest {
         assertThat(forbids("e1", "etcd", true))
                 .contains(
                         new StepOutcome.Blocked(
-                                "quorum guard: 1 of 3 voters would serve, 2 are needed",
-                                "bring the other etcd members back first"));
+                                "etcd would lose its quorum: 1 of 3 voters would serve, 2 are"
+                                        + " needed",
+                                "bring the other etcd members back online first"));
     }
 
     @Test
@@ -80,8 +81,9 @@ class RestartGuardTest {
         assertThat(forbidsLeaving("e3"))
                 .contains(
                         new StepOutcome.Blocked(
-                                "quorum guard: 1 of 2 voters would serve, 2 are needed",
-                                "bring the other etcd members back first"));
+                                "etcd would lose its quorum: 1 of 2 voters would serve, 2 are"
+                                        + " needed",
+                                "bring the other etcd members back online first"));
         answers.clear();
         assertThat(forbidsLeaving("e3")).containsInstanceOf(StepOutcome.Retry.class);
     }
@@ -140,7 +142,7 @@ class RestartGuardTest {
         answers.put(kind + 2, well.apply(kind + 2));
         answers.put(kind + 3, well.apply(kind + 3));
 
-        for (String state : List.of("1 is away", "1 does not serve (connection refused)")) {
+        for (String state : List.of("1 is offline", "1 is unhealthy (connection refused)")) {
             assertThat(
                             List.of(
                                     guard.waitsForOthers(cluster(), id(kind + 3), its),

@@ -63,8 +63,9 @@ final class Remedies {
         String host = why.host();
         var replace = find(why, "apply with --replace (\\S+)");
         var giveUp = find(why, "--unreachable (\\w+)");
-        var members = find(why, "take the role etcd from (.+), apply, and give it back then");
-        var version = find(why, "(?:write|with) (k3s|etcd)\\.version: (v?\\d+\\.\\d+)");
+        var members =
+                find(why, "remove the role etcd from (.+) and apply, then add the role again");
+        var version = find(why, "(?:set|with) (k3s|etcd)\\.version: (v?\\d+\\.\\d+)");
         if (find(why, "--allow-downtime").isPresent()) {
             wishes.allowDowntime = true;
         } else if (find(why, "davit hosts remove").isPresent() && isGone(host)) {
@@ -76,58 +77,60 @@ final class Remedies {
             }
             first = Optional.of(fewer);
         } else if (replace.isPresent()
-                && (!why.remedy().startsWith("bring it back") || isGone(host))) {
+                && (!why.remedy().startsWith("bring the host back") || isGone(host))) {
             wishes.replaced.add(replace.get().group(1));
         } else if (find(why, "add --rotate-credentials").isPresent()) {
             wishes.rotateCredentials = true;
-        } else if (find(why, "^leave --rotate-credentials out").isPresent()) {
+        } else if (find(why, "^omit --rotate-credentials").isPresent()) {
             wishes.rotateCredentials = false;
-        } else if (find(why, "leave --replace out").isPresent()) {
+        } else if (find(why, "omit --replace").isPresent()) {
             wishes.replaced.remove(host);
-        } else if (find(why, "^leave --unreachable out").isPresent()) {
+        } else if (find(why, "^omit --unreachable").isPresent()) {
             wishes.unreachable.remove(host);
         } else if (giveUp.isPresent() && isGone(giveUp.get().group(1))) {
             givesUp(giveUp.get().group(1), wishes);
-        } else if (find(why, "^it was evicted and cannot come back").isPresent()) {
+        } else if (find(why, "^the host was evicted and cannot rejoin").isPresent()) {
             goal = goal.without(host);
         } else if (find(why, "davit etcd restore").isPresent()) {
             bringsBackOrRestores();
-        } else if (find(why, "^bring (the others?|the other .*|one) back|^mend the others")
+        } else if (find(why, "^bring (the other .*|at least one .*) back|^repair the other hosts")
                 .isPresent()) {
             everybodyComesBack(wishes);
-        } else if (find(why, "^bring (it|the host) back").isPresent()) {
+        } else if (find(why, "^bring the host back").isPresent()) {
             comesBack(host, wishes);
-        } else if (find(why, "^install the agent there").isPresent()) {
+        } else if (find(why, "^install the agent on that host").isPresent()) {
             world.newMachine(goal.host(host).orElseThrow());
         } else if (version.isPresent()) {
             var its = version.get();
             var step = withVersion(its.group(1), its.group(2));
-            if (find(why, "^(first|take it out with)|version: \\S+ first").isPresent()) {
+            if (find(why, "^first|version: \\S+ (first|before you upgrade)").isPresent()) {
                 first = Optional.of(step);
             } else {
                 goal = step;
             }
         } else if (find(
                         why,
-                        "^repair the control plane first|^add the new load balancers and apply"
-                                + "|put this one back into the spec|^keep the one that goes in the"
-                                + " file")
+                        "^repair the control plane first|^add the new load balancers and apply|put"
+                                + " this host back into the spec|^keep the old server in the spec")
                 .isPresent()) {
             first = Optional.of(withThoseThatLeave());
-        } else if (find(why, "davit why \\S+ tells more|^mend etcd first").isPresent()) {
+        } else if (find(why, "`davit why \\S+` for details|^repair etcd first").isPresent()) {
             first = Optional.of(withVersionsOfToday());
         } else if (find(why, "^give it those roles again, or take it out").isPresent()) {
             first = Optional.of(goal.without(host));
-        } else if (find(why, "^mount its disk again; if it is lost, take the role etcd")
+        } else if (find(
+                        why,
+                        "^mount the member's disk again; if the data is lost, remove the role etcd")
                 .isPresent()) {
             first = Optional.of(withoutEtcd(goal, host));
-        } else if (find(why, "^keep the hosts with the role etcd as they are").isPresent()) {
+        } else if (find(why, "^do not change which hosts have the role etcd").isPresent()) {
             first = Optional.of(accepted());
         } else if (find(
                         why,
-                        "^apply again|^see davit status|^see journalctl|^mend the cause, then apply"
-                                + " again|^does something else|^look at it again|^ask again|^davit"
-                                + " operations watch|^davit agents upgrade")
+                        "^apply again|^check `davit status`|^check `journalctl|^fix the cause, then"
+                                + " apply again|^check whether another program|^review the new"
+                                + " plan|^run the command again|^wait for it with `davit operations"
+                                + " watch|^run `davit agents upgrade`")
                 .isEmpty()) {
             throw new AssertionError("nobody knows what to do about " + why);
         }

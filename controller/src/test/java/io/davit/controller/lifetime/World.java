@@ -209,7 +209,8 @@ final class World {
 
     /** Somebody resumes it, or waits until the clock has: its window is open at 11:30. */
     OperationRecord goOn(OperationRecord paused) {
-        if (paused.causes().getFirst().remedy().contains("by itself") && random.nextBoolean()) {
+        if (paused.causes().getFirst().remedy().contains("resumes automatically")
+                && random.nextBoolean()) {
             var tomorrow =
                     timer.now().truncatedTo(ChronoUnit.DAYS).plus(Duration.parse("P1DT11H30M"));
             pass(Duration.between(timer.now(), tomorrow));

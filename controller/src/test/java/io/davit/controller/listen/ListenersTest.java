@@ -73,7 +73,7 @@ class ListenersTest {
             connection.ask(create);
             rig.setLevel("anna", AccessLevel.MAINTAINER, true);
             assertThatThrownBy(() -> connection.ask(create))
-                    .hasMessageContaining("access level admin is needed");
+                    .hasMessageContaining("requires the access level admin");
             connection.ask(c -> c.hosts().list(ListHostsRequest.getDefaultInstance()));
             rig.setLevel("anna", AccessLevel.ADMIN, false);
             assertThatThrownBy(() ->
@@ -299,7 +299,7 @@ class ListenersTest {
         rig.close();
         Files.setPosixFilePermissions(
                 rig.socketDirectory(), PosixFilePermissions.fromString("rwxr-xr-x"));
-        assertThatThrownBy(rig::restart).hasMessageContaining("is open to others");
+        assertThatThrownBy(rig::restart).hasMessageContaining("is accessible to other users");
         Files.setPosixFilePermissions(
                 rig.socketDirectory(), PosixFilePermissions.fromString("rwx------"));
         rig.restart();

@@ -49,7 +49,7 @@ class BalancedRestartTest {
                     assertThat(b.host()).isEqualTo("e2");
                     assertThat(b.role()).isEqualTo("load-balancer");
                     assertThat(b.cause())
-                            .isEqualTo("port in use: port 6443 is taken by another program");
+                            .isEqualTo("port in use: another program is listening on port 6443");
                     assertThat(b.remedy()).contains("ss -ltnp").contains("loadBalancer.port");
                 });
 
@@ -113,7 +113,7 @@ class BalancedRestartTest {
                         "w1/worker/service.k3s-agent")
                 .doesNotContain("s1/control-plane/service.k3s");
         assertThat(step(plan, "s2/control-plane/service.k3s").reason())
-                .hasToString("was started with other inputs: certificates-that-end-soon");
+                .hasToString("changed since the service started: certificates-that-end-soon");
         assertThat(bench.run(plan, Integer.MAX_VALUE)).isEmpty();
         assertThat(bench.plan().steps()).isEmpty();
     }
@@ -311,7 +311,9 @@ class BalancedRestartTest {
 
         assertThat(bench.plan().blockers())
                 .extracting(Blocker::cause)
-                .contains("virtual IP 198.18.7.100 is not in the network of eth0, 198.18.0.11/24");
+                .contains(
+                        "virtual IP 198.18.7.100 is not in the subnet of interface eth0"
+                                + " (198.18.0.11/24)");
     }
 
     private static Step step(Plan plan, String id) {

@@ -139,7 +139,7 @@ class EtcdMembersTest {
                 .containsEntry("member", bench.id("e3").value());
         assertThat(step(plan, "e3/etcd/member-add").hostId()).contains(bench.id("e1"));
         assertThat(step(plan, "e3/etcd/joined").faultTolerance())
-                .isEqualTo("etcd may lose 1 of 3 after this step");
+                .isEqualTo("etcd tolerates the loss of 1 of 3 members after this step");
     }
 
     /** Its host has no other role, and another one takes its place in the same apply. */
@@ -260,7 +260,7 @@ class EtcdMembersTest {
 
         assertThat(plan.blockers()).isEmpty();
         assertThat(plan.warnings())
-                .anyMatch(it -> it.startsWith("e2: ") && it.contains("its disk"));
+                .anyMatch(it -> it.startsWith("e2: ") && it.contains("Its disk"));
         assertThat(ids(plan))
                 .containsSubsequence(
                         ServerRotation.GIVE,
@@ -285,7 +285,7 @@ class EtcdMembersTest {
         var bench = up(List.of("e1", "e2", "e3"));
         bench.fleet.evict(bench.id("e2"));
         assertThat(bench.plan().warnings())
-                .anyMatch(it -> it.contains("take it out of the spec and apply"));
+                .anyMatch(it -> it.contains("remove it from the spec and apply"));
         wants(bench, List.of("e1", "e3", "e4"));
         runsWell(bench, "without e2");
         assertThat(members(bench)).containsExactly("e1", "e3", "e4");
@@ -305,7 +305,9 @@ class EtcdMembersTest {
         bench.allowDowntime = true;
         runsWell(bench, "two left");
         assertThat(bench.plan().warnings())
-                .contains("2 etcd members may lose none, as 1 may; 3 may lose 1");
+                .contains(
+                        "an even number of etcd members adds no fault tolerance: of 2 members none"
+                                + " can fail, the same as with 1; with 3 members, 1 can fail");
     }
 
     /** With its name and its address. */
@@ -352,8 +354,8 @@ class EtcdMembersTest {
                 .anySatisfy(it -> {
                     assertThat(it.cause())
                             .startsWith(
-                                    "etcd has no quorum: of its members e1, e2, e3 only e1 is here,"
-                                            + " and 2 are needed");
+                                    "etcd has no quorum: of the members e1, e2, e3, only e1 is"
+                                            + " available, and 2 are required");
                     assertThat(it.remedy()).contains("restore a snapshot");
                 });
         assertThat(ids(plan)).noneMatch(it -> it.contains("/etcd/join") || it.endsWith("/leaves"));

@@ -56,7 +56,7 @@ class HeldPackagesTest {
                                                         .isEqualTo(
                                                                 set("debian-12", "amd64").file())));
         assertThat(packages(bench.plan()).getFirst().what())
-                .isEqualTo("haproxy 2.6.12-1 (held for debian-12)");
+                .isEqualTo("haproxy 2.6.12-1 (cached for debian-12)");
     }
 
     @Test
@@ -114,6 +114,7 @@ class HeldPackagesTest {
                                 "version: v1.34.1+k3s1",
                                 "version: v1.34.1+k3s1\n    agent: {flannel-iface: eth0}"));
         assertThat(bench.plan().blockers()).isEmpty();
-        assertThat(bench.plan().warnings()).anyMatch(w -> w.contains("w1: no default route"));
+        assertThat(bench.plan().warnings())
+                .anyMatch(w -> w.contains("w1: the host has no default route"));
     }
 }

@@ -52,9 +52,9 @@ class LaterVersionsTest {
         assertThat(plan.outline())
                 .startsWith("k3s v1.33.2+k3s1 → v1.34.9+k3s1")
                 .containsSubsequence(
-                        "  4. restart of workers: w1 alone; if it is well, w2, w3",
-                        "then, once all hosts are well, in the same way: k3s v1.35.6+k3s1",
-                        "then, once all hosts are well, in the same way: k3s v1.36.4+k3s1");
+                        "  4. restart workers: w1 first; if it is healthy, then w2, w3",
+                        "when all hosts are healthy, repeat these steps for k3s v1.35.6+k3s1",
+                        "when all hosts are healthy, repeat these steps for k3s v1.36.4+k3s1");
 
         bench.spec = new ValidSpec(bench.spec.cluster(), 7);
         assertThat(bench.plan().steps()).isEqualTo(plan.steps());
@@ -70,7 +70,8 @@ class LaterVersionsTest {
                 .singleElement()
                 .satisfies(why -> {
                     assertThat(why.host()).isEqualTo("w3");
-                    assertThat(why.cause()).contains("which the kubelet of v1.35.6+k3s1 refuses");
+                    assertThat(why.cause())
+                            .contains("which the kubelet of v1.35.6+k3s1 does not support");
                 });
     }
 
@@ -85,8 +86,8 @@ class LaterVersionsTest {
                 .containsExactly(
                         org.assertj.core.groups.Tuple.tuple(
                                 "x",
-                                "its kubelet is of v1.32.4+k3s1, more than three minor versions"
-                                        + " older than v1.36.4+k3s1"));
+                                "the node's kubelet is v1.32.4+k3s1, which is more than three minor"
+                                        + " versions older than v1.36.4+k3s1"));
     }
 
     @Test
@@ -95,6 +96,6 @@ class LaterVersionsTest {
         var first = Bench.catalog(new ValidSpec(bench.spec.cluster(), 7));
         assertThat(bench.planner.plan(with(bench, first, List.of())).blockers())
                 .extracting(Blocker::cause)
-                .contains("cannot find k3s v1.35.6+k3s1 for amd64 among what is published");
+                .contains("cannot find a published release of k3s v1.35.6+k3s1 for amd64");
     }
 }

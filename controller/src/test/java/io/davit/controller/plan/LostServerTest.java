@@ -63,8 +63,7 @@ class LostServerTest {
                 .filteredOn(step -> step.id().startsWith("s3/"))
                 .allSatisfy(step -> assertThat(step.dependsOn()).contains(ServerRotation.END));
         assertThat(plan.warnings())
-                .anyMatch(
-                        it -> it.contains("keys of k3s' own authorities, which cannot be changed"));
+                .anyMatch(it -> it.contains("keys of the K3s CAs, which this step cannot rotate"));
         assertThat(bench.run(plan, ALL)).isEmpty();
         assertThat(bench.bindings.host("s3")).isEmpty();
         assertThat(material(bench).agentToken().version()).isEqualTo(2);
@@ -98,7 +97,7 @@ class LostServerTest {
         leaves(bench, "s3");
         assertThat(bench.plan().blockers())
                 .extracting(Blocker::remedy)
-                .anyMatch(it -> it.endsWith("give it up with --unreachable s3"));
+                .anyMatch(it -> it.endsWith("force-remove it with --unreachable s3"));
         bench.unreachable = Set.of("s3");
         assertThat(bench.run(bench.plan(), ALL)).isEmpty();
         assertThat(bench.bindings.host("s3")).isEmpty();

@@ -82,9 +82,9 @@ class PlannerTest {
         assertThat(bench.plan().blockers())
                 .extracting(Blocker::cause)
                 .satisfiesExactly(
-                        cause -> assertThat(cause).contains("waits for approval"),
-                        cause -> assertThat(cause).contains("not for the role worker"),
-                        cause -> assertThat(cause).contains("in cluster other"));
+                        cause -> assertThat(cause).contains("is waiting for approval"),
+                        cause -> assertThat(cause).contains("did not allow the role worker"),
+                        cause -> assertThat(cause).contains("belongs to cluster other"));
     }
 
     /** It has no session before it is approved. */
@@ -101,8 +101,9 @@ class PlannerTest {
                 .satisfies(b -> {
                     assertThat(b.cause())
                             .contains(
-                                    "enrolled from 198.18.0.15 and waits for approval (six words)");
-                    assertThat(b.remedy()).endsWith("davit hosts approve " + bench.id("w1"));
+                                    "enrolled from 198.18.0.15 and is waiting for approval"
+                                            + " (fingerprint: six words)");
+                    assertThat(b.remedy()).endsWith("`davit hosts approve " + bench.id("w1") + "`");
                 });
     }
 
@@ -117,7 +118,11 @@ class PlannerTest {
 
         assertThat(bench.plan().blockers())
                 .singleElement()
-                .satisfies(b -> assertThat(b.cause()).endsWith("and is retired"));
+                .satisfies(b ->
+                        assertThat(b.cause())
+                                .endsWith(
+                                        "it is retired, because it was force-removed while"
+                                                + " offline"));
     }
 
     @Test
@@ -128,7 +133,7 @@ class PlannerTest {
 
         assertThat(bench.plan().blockers())
                 .singleElement()
-                .satisfies(b -> assertThat(b.cause()).startsWith("address taken"));
+                .satisfies(b -> assertThat(b.cause()).startsWith("address conflict"));
     }
 
     @Test
@@ -145,7 +150,7 @@ class PlannerTest {
         assertThat(step(plan, "w1/worker/await-endpoint").dependsOn())
                 .containsExactly("s1/control-plane/first-done");
         assertThat(step(plan, "cluster/etcd/done").faultTolerance())
-                .isEqualTo("etcd may lose 1 of 3 after this step");
+                .isEqualTo("etcd tolerates the loss of 1 of 3 members after this step");
     }
 
     @Test
@@ -349,8 +354,9 @@ class PlannerTest {
                         org.assertj.core.groups.Tuple.tuple(
                                 "e1", "port in use: port 2379 is taken by nc (pid 7)"),
                         org.assertj.core.groups.Tuple.tuple("w2", "unsupported OS alpine 3.20"))
-                .anySatisfy(
-                        t -> assertThat(t.toList().get(1).toString()).startsWith("disk: 1 MiB"));
+                .anySatisfy(t ->
+                        assertThat(t.toList().get(1).toString())
+                                .startsWith("not enough disk space: 1 MiB"));
     }
 
     @Test
@@ -372,8 +378,10 @@ class PlannerTest {
                 .allSatisfy(blocker -> assertThat(blocker.host()).isEqualTo("s1"))
                 .extracting(Blocker::cause)
                 .satisfiesExactlyInAnyOrder(
-                        cause -> assertThat(cause).startsWith("not ours: path /var/lib/rancher"),
-                        cause -> assertThat(cause).startsWith("disk: 1 MiB"));
+                        cause ->
+                                assertThat(cause)
+                                        .startsWith("not managed by Davit: path /var/lib/rancher"),
+                        cause -> assertThat(cause).startsWith("not enough disk space: 1 MiB"));
     }
 
     @Test
@@ -418,7 +426,7 @@ class PlannerTest {
                 .singleElement()
                 .satisfies(b -> {
                     assertThat(b.host()).isEqualTo("s1");
-                    assertThat(b.cause()).contains("away", "nodes");
+                    assertThat(b.cause()).contains("offline", "nodes");
                 });
     }
 

@@ -37,11 +37,11 @@ class RandomRolesTest {
      */
     private static final List<String> REFUSALS =
             List.of(
-                    "no load balancer stays that is up",
+                    "no remaining load balancer is running",
                     "port in use",
-                    "keep the hosts with the role etcd as they are",
+                    "do not change which hosts have the role etcd",
                     "etcd was started with the members",
-                    "it may have begun the cluster's data");
+                    "may have started to initialize the cluster");
 
     private long generation;
     private int changes;

@@ -107,7 +107,7 @@ class RemovalTest {
                 .as("Kubernetes starts its Pods elsewhere when no container is left here")
                 .containsSubsequence("w2/node/drain", "w2/worker/remove", "w2/node/delete");
         assertThat(step(plan, "w2/node/drain").reason().note())
-                .contains("k3s does not run there, so nobody waits");
+                .contains("K3s is not running on the host, so the drain does not wait");
         runsWell(bench);
     }
 
@@ -260,8 +260,8 @@ class RemovalTest {
         assertThat(bench.plan().blockers())
                 .extracting(Blocker::cause)
                 .containsExactly(
-                        "cannot remove it: no load balancer stays that is up and could take the"
-                                + " virtual IP over");
+                        "cannot remove the host: no remaining load balancer is running to take over"
+                                + " the virtual IP");
 
         old.forEach(id -> bench.fleet.connected(id, false));
         bench.unreachable = Set.of("b1", "b2");
@@ -312,8 +312,8 @@ class RemovalTest {
         assertThat(bench.plan().blockers())
                 .extracting(Blocker::remedy)
                 .containsExactly(
-                        "bring it back; or, if it never comes back, give it up with --unreachable"
-                                + " w2");
+                        "bring the host back online; if it is permanently lost, force-remove it"
+                                + " with --unreachable w2");
 
         bench.unreachable = Set.of("w2");
         var plan = bench.plan();
@@ -326,10 +326,10 @@ class RemovalTest {
                 .containsExactly("w2/node/delete");
         assertThat(plan.removals()).allMatch(Plan.Removal::unreachable);
         assertThat(plan.warnings())
-                .anyMatch(w -> w.contains("agent token, which it knows, is rotated"))
-                .anyMatch(w -> w.contains("data there without asking again. Local volumes stay"));
+                .anyMatch(w -> w.contains("agent token, which the host knows, is rotated"))
+                .anyMatch(w -> w.contains("data from it without asking again. Local volumes stay"));
         assertThat(step(plan, "w2/host/unbind").work().what())
-                .contains("are removed there, and its volumes stay");
+                .contains("removes its worker role and K3s data but keeps its volumes");
         assertThat(bench.run(plan, ALL)).isEmpty();
         bench.unreachable = Set.of();
         assertThat(bench.plan().converged()).isTrue();
@@ -432,7 +432,7 @@ class RemovalTest {
 
         assertThat(plan.blockers()).isEmpty();
         assertThat(plan.warnings())
-                .anyMatch(it -> it.contains("it may answer for the endpoint's address"));
+                .anyMatch(it -> it.contains("it may still answer on the endpoint address"));
         assertThat(bench.run(plan, ALL)).isEmpty();
         assertThat(bench.bindings.host("b2")).isEmpty();
         assertThat(bench.fleet.totalStarts()).as("it knew nothing").isEqualTo(starts);
@@ -445,8 +445,8 @@ class RemovalTest {
         assertThat(bench.plan().blockers())
                 .extracting(Blocker::cause)
                 .containsExactly(
-                        "it was given up as unreachable, but no host of this name is to be"
-                                + " removed");
+                        "--unreachable names this host, but the plan does not remove a host with"
+                                + " this name");
     }
 
     /** As an operation finds it that has given it up. */

@@ -133,11 +133,12 @@ class RotationTest {
         var plan = givenUp().plan();
         for (String id : List.of("s1/control-plane/service.k3s", "w1/worker/service.k3s-agent")) {
             assertThat(step(plan, id).reason().toString())
-                    .contains("agent token rotated because w2 was given up");
+                    .contains("agent token rotated because w2 was force-removed");
         }
         assertThat(step(plan, "w1/worker/file.worker.token").reason().toString())
-                .contains("agent token rotated because w2 was given up");
-        assertThat(step(plan, STEP).reason().toString()).contains("given up: w2");
+                .contains("agent token rotated because w2 was force-removed");
+        assertThat(step(plan, STEP).reason().toString())
+                .contains("known to a force-removed host: w2");
     }
 
     @Test
@@ -210,7 +211,7 @@ class RotationTest {
                 .extracting(Blocker::host, Blocker::cause)
                 .anySatisfy(it ->
                         assertThat(it.toString())
-                                .contains("s2", "would go on taking the old agent token", "w2"));
+                                .contains("s2", "would keep accepting the old agent token", "w2"));
         assertThat(ids(plan)).doesNotContain(STEP, "w2/node/delete", "w2/host/unbind");
 
         // also when the version has been made, and that server has not heard of it
@@ -285,7 +286,7 @@ class RotationTest {
         bench.takeDown = java.util.Optional.of(AgentWork.Disposal.DESTROY);
         assertThat(ids(bench.plan())).doesNotContain(STEP);
         assertThat(step(bench.plan(), "w2/host/unbind").work().what())
-                .contains("are removed there, and its volumes stay");
+                .contains("removes its worker role and K3s data but keeps its volumes");
         bench.takeDown = java.util.Optional.of(AgentWork.Disposal.KEEP);
         assertThat(step(bench.plan(), "w2/host/unbind").work().what()).isEqualTo("retired w2");
     }

@@ -178,7 +178,8 @@ class ServerRotationTest {
             assertThat(plan.steps()).extracting(Step::id).isEmpty();
             assertThat(plan.postponed())
                     .extracting(Blocker::host, Blocker::cause)
-                    .anySatisfy(it -> assertThat(it.toString()).contains(away, "would be cut off"));
+                    .anySatisfy(
+                            it -> assertThat(it.toString()).contains(away, "would be locked out"));
         }
     }
 
@@ -198,7 +199,7 @@ class ServerRotationTest {
         assertThat(bench.plan().steps()).isEmpty();
         assertThat(bench.plan().postponed())
                 .extracting(Blocker::host, Blocker::remedy)
-                .contains(tuple("e1", "davit agents upgrade"));
+                .contains(tuple("e1", "run `davit agents upgrade`"));
 
         olderAgents(bench, false);
         int starts = bench.fleet.totalStarts();
@@ -272,9 +273,9 @@ class ServerRotationTest {
         bench.accept(new ValidSpec(Specs.withHosts(bench.spec.cluster(), hosts), 2));
         var plan = bench.plan();
         assertThat(step(plan, Planner.SERVER_CREDENTIALS).reason().toString())
-                .isEqualTo("must not be known to who was given up: e2");
+                .isEqualTo("known to a force-removed host: e2");
         assertThat(step(plan, "e1/etcd/service.etcd").reason().toString())
-                .contains("server credentials rotated because e2 was given up");
+                .contains("server credentials rotated because e2 was force-removed");
         assertThat(step(plan, "e1/etcd/service.etcd").dependsOn()).contains("e2/etcd/left");
         assertThat(bench.run(plan, ALL)).isEmpty();
 
@@ -297,7 +298,7 @@ class ServerRotationTest {
                 .extracting(Blocker::host, Blocker::cause)
                 .anySatisfy(it ->
                         assertThat(it.toString())
-                                .contains("e1", "an authority that this controller does not know"));
+                                .contains("e1", "a CA that this controller does not know"));
     }
 
     /** Certificates are renewed by themselves; what restarts somebody is left to a person. */

@@ -198,7 +198,8 @@ public class SnapshotRestoreTest {
                     .as(what)
                     .asString()
                     .contains(
-                            "k3s cannot go back", done == mark ? "its member does not serve" : "");
+                            "cannot downgrade K3s",
+                            done == mark ? "the etcd member is unhealthy" : "");
 
             bench.accept(Specs.withVersions(bench.spec, "v1.34.1+k3s1", "3.6.14"));
             settles(bench);
@@ -418,7 +419,7 @@ public class SnapshotRestoreTest {
         assertThat(bench.plan().steps()).isEmpty();
         assertThat(bench.plan().blockers())
                 .extracting(Blocker::remedy)
-                .containsExactly("bring it back; or switch the machine off, and say --off s1");
+                .containsExactly("bring the host back online, or power it off and add --off s1");
 
         sayOff(bench, "s1");
         bench.fleet.kill(bench.id("s1"), "control-plane", "k3s");
@@ -439,7 +440,8 @@ public class SnapshotRestoreTest {
         assertThat(bench.plan().blockers())
                 .extracting(Blocker::remedy)
                 .containsExactly(
-                        "bring it back; or put another machine in its place: --replace e2");
+                        "bring the host back online, or replace it with another machine: add"
+                                + " --replace e2");
     }
 
     private static void sayOff(Bench bench, String host) {
@@ -469,7 +471,7 @@ public class SnapshotRestoreTest {
 
         sayOff(bench, host);
         assertThat(bench.plan().warnings())
-                .anyMatch(it -> it.startsWith(host + " keeps the newer k3s"));
+                .anyMatch(it -> it.startsWith(host + " is offline and may keep the newer K3s"));
         settles(bench);
         bench.restore = Optional.empty();
         assertThat(bench.plan().blockers()).isEmpty();

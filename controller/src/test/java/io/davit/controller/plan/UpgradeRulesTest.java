@@ -38,7 +38,7 @@ class UpgradeRulesTest {
 
     /** Causes that a person may say yes to. */
     private static final String ASKED_ABOUT =
-            ".*(k3s goes back|clients asked|Traefik|may never leave).*";
+            ".*(k3s is downgraded|clients have requested|Traefik|can never be evicted).*";
 
     /**
      * A cluster that was well, what is wrong with it or with the next file, and what is said.
@@ -134,52 +134,64 @@ class UpgradeRulesTest {
 
     private static List<Case> cases() {
         return List.of(
-                k3s(OLD, "v1.35.0+k3s1", "there is v1.34", "first write k3s.version: v1.34.x"),
+                k3s(OLD, "v1.35.0+k3s1", "there is v1.34", "first set k3s.version: v1.34.x"),
                 k3s(OLD, "v1.37.1+k3s1", "there are v1.34, v1.35, v1.36", "k3s.version: v1.34.x"),
-                k3s(NEW, OLD, "cannot go back to " + OLD, "write k3s.version: " + NEW),
-                k3s(NEW, "v1.34.0+k3s1", "k3s goes back to an older", "keep the k3s.version"),
-                k3s("v1.34.1+k3s2", NEW, "k3s goes back to an older", "keep the k3s.version"),
-                k3s(NEW, "v1.34.1-rc1+k3s1", "k3s goes back to an older", "keep the k3s.version"),
+                k3s(NEW, OLD, "cannot downgrade K3s to " + OLD, "set k3s.version: " + NEW),
+                k3s(
+                        NEW,
+                        "v1.34.0+k3s1",
+                        "k3s is downgraded to",
+                        "set k3s.version to the running version"),
+                k3s(
+                        "v1.34.1+k3s2",
+                        NEW,
+                        "k3s is downgraded to",
+                        "set k3s.version to the running version"),
+                k3s(
+                        NEW,
+                        "v1.34.1-rc1+k3s1",
+                        "k3s is downgraded to",
+                        "set k3s.version to the running version"),
                 etcd("3.5.33", "3.7.1", "one minor version at a time", "etcd.version: 3.6.14"),
-                etcd("3.5.16", "3.6.14", "3.5.32 is the oldest that does", "etcd.version: 3.5.33"),
-                etcd("3.5.31", "3.7.1", "3.5.32 is the oldest that does", "etcd.version: 3.5.33"),
-                etcd("3.6.5", "3.7.1", "3.6.11 is the oldest that does", "etcd.version: 3.6.14"),
+                etcd("3.5.16", "3.6.14", "requires at least 3.5.32", "etcd.version: 3.5.33"),
+                etcd("3.5.31", "3.7.1", "requires at least 3.5.32", "etcd.version: 3.5.33"),
+                etcd("3.6.5", "3.7.1", "requires at least 3.6.11", "etcd.version: 3.6.14"),
                 etcd(
                         "3.7.1",
                         "3.5.33",
-                        "etcd cannot go back to 3.5.33 at once",
+                        "cannot downgrade etcd to 3.5.33 in one step",
                         "etcd.version: 3.6.14"),
-                etcd("3.5.33", "3.4.37", "etcd cannot go back to 3.4.37", "etcd.version: 3.5.33"),
+                etcd("3.5.33", "3.4.37", "cannot downgrade etcd to 3.4.37", "etcd.version: 3.5.33"),
                 broken(
                         bench -> bench.fleet.kill(bench.id("w1"), "worker", "k3s-agent"),
                         "w1",
-                        "k3s does not run there",
+                        "K3s is not running on the host",
                         "davit why w1"),
                 broken(
                         bench -> bench.fleet.kill(bench.id("s2"), "control-plane", "k3s"),
                         "s2",
-                        "k3s does not run there",
+                        "K3s is not running on the host",
                         "davit why s2"),
                 broken(
                         bench -> bench.fleet.connected(bench.id("s3"), false),
                         "s3",
-                        "it is away",
-                        "bring it back"),
+                        "the host is offline",
+                        "bring the host back online"),
                 broken(
                         bench -> bench.fleet.deleteNode("w2"),
                         "w2",
-                        "it has no node",
+                        "the host has no Node object",
                         "davit why w2"),
                 broken(
                         bench -> fill(bench, "w2", "/opt/davit"),
                         "w2",
-                        "100 MiB are free below /opt/davit",
-                        "make room"),
+                        "100 MiB free in /opt/davit",
+                        "free up disk space"),
                 broken(
                         bench -> fill(bench, "s1", "/var/lib/rancher"),
                         "s1",
-                        "100 MiB are free below /var/lib/rancher",
-                        "make room"),
+                        "100 MiB free in /var/lib/rancher",
+                        "free up disk space"),
                 broken(
                         bench -> facts(bench, "w1", "arch", "riscv64"),
                         "",
@@ -200,32 +212,34 @@ class UpgradeRulesTest {
                                                         false)),
                         "w1",
                         "its agent is too old",
-                        "davit agents upgrade"),
+                        "run `davit agents upgrade`"),
                 new Case(
                         List.of(NEW, ETCD),
                         List.of("v1.35.1+k3s1", ETCD),
                         bench -> facts(bench, "w3", "cgroupVersion", 1),
                         "w3",
-                        "it has cgroup v1, which the kubelet of v1.35.1+k3s1 refuses",
-                        "boot it with cgroup v2"),
+                        "the host uses cgroup v1, which the kubelet of v1.35.1+k3s1 does not"
+                                + " support",
+                        "boot the host with cgroup v2"),
                 new Case(
                         List.of(NEW, "3.5.33"),
                         List.of(NEW, ETCD),
                         bench -> bench.fleet.connected(bench.id("e2"), false),
                         "e2",
-                        "it is away, and etcd gets another version only where all members serve",
-                        "bring it back"),
+                        "the host is offline; changing the etcd version requires all members to be"
+                                + " healthy",
+                        "bring the host back online"),
                 new Case(
                         List.of(NEW, "3.5.33"),
                         List.of(NEW, ETCD),
                         bench -> bench.fleet.kill(bench.id("e2"), "etcd", "etcd"),
                         "e2",
-                        "its member does not serve",
+                        "the etcd member is unhealthy",
                         "davit why e2"),
                 broken(
                         bench -> bench.fleet.cordon("w2"),
                         "",
-                        "cordoned by somebody, upgraded with the others, and cordoned afterwards:"
+                        "these nodes are already cordoned; they are upgraded too and stay cordoned:"
                                 + " w2",
                         ""),
                 broken(
@@ -239,7 +253,7 @@ class UpgradeRulesTest {
                                                 "containerd's template is in an old schema",
                                                 "write it anew")),
                         "",
-                        "w1: containerd's template is in an old schema: write it anew",
+                        "w1: containerd's template is in an old schema; write it anew",
                         ""),
                 api(
                         OLD,
@@ -251,52 +265,52 @@ class UpgradeRulesTest {
                                                 "validatingadmissionpolicies",
                                                 "1.34")),
                         "s2",
-                        "clients asked for validatingadmissionpolicies of"
-                            + " admissionregistration.k8s.io/v1beta1 since k3s started there, and"
-                            + " Kubernetes 1.34 serves them no more",
+                        "clients have requested validatingadmissionpolicies of"
+                                + " admissionregistration.k8s.io/v1beta1 since K3s started on this"
+                                + " server, and Kubernetes 1.34 no longer serves that API",
                         "deprecation-guide"),
                 api(
                         OLD,
                         NEW,
                         api -> api.webhooks.add(webhook("", true)),
                         "",
-                        "refuses every new Pod of kube-system",
+                        "would reject the new kube-system Pods",
                         "kubectl delete validatingwebhookconfiguration/policies"),
                 api(
                         OLD,
                         "v1.33.3+k3s1",
                         api -> api.webhooks.add(webhook("", false)),
                         "",
-                        "refuses all that it is asked about: service policies/webhook has no ready"
-                                + " endpoint",
+                        "rejects every request that it matches: service policies/webhook has no"
+                                + " ready endpoint",
                         ""),
                 api(
                         OLD,
                         NEW,
                         api -> api.webhooks.add(webhook("w2", true)),
                         "",
-                        "only Pods on w2 answer",
+                        "runs only on w2",
                         ""),
                 api(
                         OLD,
                         "v1.34.9+k3s1",
                         api -> api.charts.add(new PackagedChart("traefik", true)),
                         "",
-                        "version 40 of Traefik's chart",
+                        "version 40 of the Traefik chart",
                         "releases/tag/v40.0.0"),
                 api(
                         "v1.32.1+k3s1",
                         "v1.32.2+k3s1",
                         api -> api.charts.add(new PackagedChart("traefik", false)),
                         "",
-                        "K3s brings Traefik 3",
+                        "includes Traefik 3",
                         "migration/v2-to-v3"),
                 api(
                         OLD,
                         NEW,
                         api -> api.error = "no answer within 5 s",
                         "",
-                        "not looked for: API versions in use that Kubernetes drops, since s1: no"
+                        "could not check for use of API versions that Kubernetes removes (s1: no"
                                 + " answer within 5 s",
                         ""),
                 api(
@@ -304,23 +318,24 @@ class UpgradeRulesTest {
                         NEW,
                         api -> api.error = "role control-plane has no probe \"webhooks\"",
                         "",
-                        "not looked for: webhooks that nobody answers",
+                        "could not check for webhooks without a ready endpoint",
                         ""),
                 reboot(
                         new HeldPod("shop/tool", "", 0, 0),
                         "w1",
-                        "nobody would start shop/tool anew",
+                        "no controller to re-create them: shop/tool",
                         "--force-drain"),
                 reboot(
                         new HeldPod("shop/db-0", "db", 1, 1),
                         "w1",
-                        "PodDisruptionBudget shop/db wants 1 of 1 Pods, so that shop/db-0 may never"
-                                + " leave",
-                        "run one more replica"),
+                        "PodDisruptionBudget shop/db requires 1 of 1 Pods to be available, so"
+                                + " shop/db-0 can never be evicted",
+                        "add a replica"),
                 reboot(
                         new HeldPod("shop/web-0", "web", 1, 2),
                         "",
-                        "w1: its drain waits until PodDisruptionBudget shop/web lets shop/web-0 go",
+                        "w1: the drain waits until PodDisruptionBudget shop/web allows the eviction"
+                                + " of shop/web-0",
                         ""));
     }
 
@@ -348,7 +363,7 @@ class UpgradeRulesTest {
                         .as("refused: %s", planted)
                         .anyMatch(it -> it.cause().contains(planted.cause()));
             }
-            found += planted.cause().startsWith("not looked for") ? 0 : 1;
+            found += planted.cause().startsWith("could not check for") ? 0 : 1;
         }
         System.out.printf("upgrade: %d planted breakages found%n", found);
         assertThat(found).isGreaterThanOrEqualTo(30);
@@ -381,12 +396,13 @@ class UpgradeRulesTest {
                 .containsExactly(
                         org.assertj.core.groups.Tuple.tuple(
                                 "x",
-                                "its kubelet is of v1.30.4+k3s1, more than three minor versions"
-                                        + " older than v1.34.1+k3s1"));
+                                "the node's kubelet is v1.30.4+k3s1, which is more than three minor"
+                                        + " versions older than v1.34.1+k3s1"));
         assertThat(with(new NodeState("x", "u", false, "", "", "True", "v1.35.0+k3s1")))
                 .extracting(Blocker::cause)
                 .containsExactly(
-                        "its kubelet is of v1.35.0+k3s1, newer than the API servers will be");
+                        "the node's kubelet is v1.35.0+k3s1, which would be newer than the API"
+                                + " servers");
         assertThat(with(new NodeState("x", "u", false, "", "", "True", "v1.31.4+k3s1"))).isEmpty();
     }
 
@@ -398,7 +414,7 @@ class UpgradeRulesTest {
         assertThat(bench.plan().blockers()).isEmpty();
         assertThat(bench.plan().warnings())
                 .contains(
-                        "cordoned by somebody, upgraded with the others, and cordoned afterwards:"
+                        "these nodes are already cordoned; they are upgraded too and stay cordoned:"
                                 + " w2");
     }
 
@@ -513,7 +529,7 @@ class UpgradeRulesTest {
         assertThat(bench.plan().blockers())
                 .extracting(Blocker::remedy)
                 .hasSize(2)
-                .containsOnly("first write etcd.version: 3.5.33, and apply");
+                .containsOnly("first set etcd.version: 3.5.33 in the spec and apply");
 
         bench.accept(three.withGeneration(3));
         assertThat(bench.plan().blockers()).isEmpty();

@@ -146,25 +146,25 @@ class UpgradeTest {
         assertThat(bench.plan().outline())
                 .containsExactly(
                         "k3s v1.33.2+k3s1 → v1.34.1+k3s1",
-                        "  1. files to 6 hosts",
-                        "  2. a snapshot of etcd, from e1",
-                        "  3. restart of servers, out of the load balancers meanwhile, one after"
-                                + " another: s1, s2, s3",
-                        "  4. restart of workers: w1 alone; if it is well, w2, w3",
-                        "takes some 2 minutes once the files are there",
-                        "stays up: containers and the Kubernetes API",
-                        "way back: until s1 restarts write k3s.version: v1.33.2+k3s1 again and"
-                                + " apply; then davit etcd restore --with-versions, and what was"
-                                + " written since is lost");
+                        "  1. download the new version to 6 hosts",
+                        "  2. take an etcd snapshot on e1",
+                        "  3. restart servers (taken out of the load balancers during the restart),"
+                                + " one at a time: s1, s2, s3",
+                        "  4. restart workers: w1 first; if it is healthy, then w2, w3",
+                        "estimated time after the downloads: about 2 minutes",
+                        "stays available: running containers and the Kubernetes API",
+                        "rollback: until s1 restarts, set k3s.version: v1.33.2+k3s1 again and"
+                            + " apply; after that, use `davit etcd restore --with-versions`, which"
+                            + " loses the data written after the snapshot");
         assertThat(bench.run(bench.plan(), ids(bench.plan()).indexOf("s1/control-plane/await")))
                 .isEmpty();
         assertThat(bench.plan().outline())
                 .contains(
-                        "  1. restart of servers, out of the load balancers meanwhile, one after"
-                                + " another: s2, s3")
+                        "  1. restart servers (taken out of the load balancers during the restart),"
+                                + " one at a time: s2, s3")
                 .last()
                 .asString()
-                .startsWith("way back: only by a snapshot from before");
+                .startsWith("rollback: only by restoring an earlier snapshot");
         assertThat(built(NEW, "3.6.14").plan().outline()).isEmpty();
     }
 
@@ -211,8 +211,9 @@ class UpgradeTest {
                 .singleElement()
                 .satisfies(why -> {
                     assertThat(why.cause())
-                            .startsWith("k3s cannot go back to v1.33.2+k3s1: s1 has");
-                    assertThat(why.remedy()).startsWith("write k3s.version: v1.34.1+k3s1;");
+                            .startsWith("cannot downgrade K3s to v1.33.2+k3s1: s1 has");
+                    assertThat(why.remedy())
+                            .startsWith("set k3s.version: v1.34.1+k3s1 in the spec;");
                 });
     }
 
@@ -276,8 +277,9 @@ class UpgradeTest {
 
         assertThat(plan.outline())
                 .contains(
-                        "after each: 5 minutes in which it has to be well",
-                        "takes some 27 minutes once the files are there"); // 5 restarts in a row
+                        "soak time: each batch must stay healthy for 5 minutes",
+                        "estimated time after the downloads: about 27 minutes"); // 5 restarts in a
+        // row
         assertThat(step(plan, "s2/control-plane/may-restart").dependsOn())
                 .contains("s1/control-plane/soak");
         assertThat(step(plan, "w1/worker/await-endpoint").dependsOn())
@@ -364,13 +366,14 @@ class UpgradeTest {
                 .doesNotContain("s1/node/cordon");
         assertThat(plan.outline())
                 .contains(
-                        "  4. restart of workers: w3 alone; if it is well, w1, w2",
-                        "each worker is drained first; Pods that have not left after 5 minutes stop"
-                                + " the upgrade",
-                        "checked before each turn of nodes: Deployment shop/web",
-                        "hosts begin only daily 01:00 to 05:00 UTC: it waits until Tue 2026-11-24"
-                                + " 01:00 UTC",
-                        "stays up: what has Pods on other nodes and the Kubernetes API");
+                        "  4. restart workers: w3 first; if it is healthy, then w1, w2",
+                        "each worker is drained first; if Pods remain after 5 minutes, the upgrade"
+                                + " stops",
+                        "checked before each batch of nodes: Deployment shop/web",
+                        "maintenance window: work on a host starts only daily 01:00 to 05:00 UTC;"
+                                + " the operation waits until Tue 2026-11-24 01:00 UTC",
+                        "stays available: workloads with Pods on other nodes and the Kubernetes"
+                                + " API");
     }
 
     /** Else it would stand empty for ever where a check needs its Pods. */
@@ -460,7 +463,8 @@ class UpgradeTest {
                 .containsExactly(
                         org.assertj.core.groups.Tuple.tuple(
                                 "w4",
-                                "s2 still runs v1.33.2+k3s1, which no newer kubelet may join"));
+                                "server s2 still runs v1.33.2+k3s1, so a node with a newer kubelet"
+                                        + " cannot join"));
     }
 
     @Test
@@ -493,7 +497,7 @@ class UpgradeTest {
         write(bench, NEW, "3.6.14");
         var plan = bench.plan();
         assertThat(bench.run(plan, ids(plan).indexOf("e3/etcd/artifact.etcd"))).isEmpty();
-        assertThat(bench.plan().outline().getLast()).contains("write etcd.version: 3.5.33 again");
+        assertThat(bench.plan().outline().getLast()).contains("set etcd.version: 3.5.33 again");
         write(bench, NEW, "3.5.33");
         assertThat(bench.plan().blockers()).isEmpty();
         assertThat(bench.run(bench.plan(), ALL)).isEmpty();
@@ -518,8 +522,7 @@ class UpgradeTest {
                         "e1/etcd/await",
                         "e2/etcd/downgrade-end",
                         "e2/etcd/artifact.etcd");
-        assertThat(plan.outline().getLast())
-                .contains("3.6.14 again and apply, and nothing is lost");
+        assertThat(plan.outline().getLast()).contains("3.6.14 again and apply (no data is lost)");
     }
 
     @ParameterizedTest
@@ -576,7 +579,7 @@ class UpgradeTest {
                         .look(bench.plan(), bench.spec, bench.bindings, Approval.of(false));
 
         assertThat(plan.blockers()).isEmpty();
-        assertThat(plan.concerns()).asString().contains("etcd goes back", older);
+        assertThat(plan.concerns()).asString().contains("etcd is downgraded", older);
     }
 
     /** Else a host that is refused would start with the next version whenever it dies. */
@@ -622,7 +625,8 @@ class UpgradeTest {
         var plan = bench.plan();
 
         assertThat(plan.blockers()).isEmpty();
-        assertThat(plan.outline()).anyMatch(it -> it.endsWith("w3 alone; if it is well, w1, w2"));
+        assertThat(plan.outline())
+                .anyMatch(it -> it.endsWith("w3 first; if it is healthy, then w1, w2"));
         assertThat(before(plan, "w2/worker/await-endpoint")).doesNotContain("w1/worker/await-node");
     }
 }

@@ -72,10 +72,10 @@ final class PreflightTest {
                                 .map(server ->
                                         org.assertj.core.groups.Tuple.tuple(
                                                 server,
-                                                "clients asked for deviceclasses, resourceclaims of"
-                                                    + " resource.k8s.io/v1beta1 since k3s started"
-                                                    + " there, and Kubernetes 1.34 serves them no"
-                                                    + " more"))
+                                                "clients have requested deviceclasses,"
+                                                    + " resourceclaims of resource.k8s.io/v1beta1"
+                                                    + " since K3s started on this server, and"
+                                                    + " Kubernetes 1.34 no longer serves that API"))
                                 .toList());
         assertThat(plan.digest()).isEqualTo(bench.plan().digest());
     }
@@ -125,7 +125,7 @@ final class PreflightTest {
         assertThat(look().concerns()).isEmpty();
         assertThat(bench.run(bench.plan(), ALL)).isEmpty();
         bench.fleet.api().error = "it would not answer";
-        assertThat(look().warnings()).noneMatch(it -> it.startsWith("not looked for"));
+        assertThat(look().warnings()).noneMatch(it -> it.startsWith("could not check for"));
     }
 
     @Test
@@ -135,7 +135,7 @@ final class PreflightTest {
         var plan = look();
         assertThat(plan.blockers()).isEmpty();
         assertThat(plan.concerns()).isEmpty();
-        assertThat(plan.warnings().stream().filter(it -> it.startsWith("not looked for")))
+        assertThat(plan.warnings().stream().filter(it -> it.startsWith("could not check for")))
                 .hasSize(5);
     }
 
@@ -205,7 +205,7 @@ final class PreflightTest {
                 new Preflight(oneSlow)
                         .look(large.plan(), large.spec, large.bindings, Approval.of(false));
         assertThat(plan.blockers()).extracting(Blocker::host).containsExactly("w17");
-        assertThat(plan.warnings()).noneMatch(it -> it.startsWith("not looked for"));
+        assertThat(plan.warnings()).noneMatch(it -> it.startsWith("could not check for"));
         assertThat(oneSlow.waits).hasValueLessThanOrEqualTo(6);
 
         var allSlow = new Slow(large, "s1", "s2", "s3");
@@ -213,7 +213,7 @@ final class PreflightTest {
                 new Preflight(allSlow)
                         .look(large.plan(), large.spec, large.bindings, Approval.of(false));
         assertThat(blind.blockers()).isEmpty();
-        assertThat(blind.warnings().stream().filter(it -> it.startsWith("not looked for")))
+        assertThat(blind.warnings().stream().filter(it -> it.startsWith("could not check for")))
                 .hasSizeLessThanOrEqualTo(3)
                 .anyMatch(it -> it.contains("w17"));
         assertThat(allSlow.waits).hasValueLessThanOrEqualTo(18);

@@ -125,7 +125,7 @@ class NodeKeysTest {
         assertThat(bench.plan().warnings())
                 .singleElement()
                 .asString()
-                .contains("w1: flannel takes 10.0.0.5, the first address of eth0", "198.18.0.15");
+                .contains("w1: flannel uses 10.0.0.5, the first address of eth0", "198.18.0.15");
         bench = bench("version: v1.34.1+k3s1\nagent: {flannel-iface: wg0}\n");
         bench.fleet.facts(bench.id("w1"), f -> with(f, "eth0 198.18.0.15 2", "eth0 10.0.0.5 1"));
         assertThat(bench.plan().warnings()).isEmpty();

@@ -68,12 +68,14 @@ class BucketTest {
     @Test
     void whatIsWrongIsToldWithItsRemedy() throws Exception {
         assertThatThrownBy(() -> bucket(with(settings.region(), "other")).names(""))
-                .hasMessageContaining("NoSuchBucket (no); make bucket other");
+                .hasMessageContaining("NoSuchBucket (no); create the bucket other");
         assertThatThrownBy(() -> bucket(with("mars", TestStore.BUCKET)).names(""))
-                .hasMessageContaining("is the bucket in region another? Requests are for mars");
+                .hasMessageContaining(
+                        "check whether the bucket is in region another; Davit signs its requests"
+                                + " for region mars");
         assertThatThrownBy(() -> bucket(store.settings(directory, "guessed")).names(""))
                 .hasMessageContaining("SignatureDoesNotMatch")
-                .hasMessageContaining("look at the access key in " + settings.credentials());
+                .hasMessageContaining("check the access key in " + settings.credentials());
         int attempts = store.requests().size();
         assertThat(attempts).as("nothing of this is tried again").isEqualTo(3);
     }
@@ -117,7 +119,9 @@ class BucketTest {
         Path credentials = settings.credentials();
         Files.setPosixFilePermissions(credentials, AtomicFiles.permissions(0644));
         assertThatThrownBy(() -> bucket(settings).names(""))
-                .hasMessageContaining("others have GROUP_READ, OTHERS_READ on it; chmod 0600 it");
+                .hasMessageContaining(
+                        "other users have access to it (GROUP_READ, OTHERS_READ); restrict it with"
+                                + " chmod 0600");
         Files.setPosixFilePermissions(credentials, AtomicFiles.permissions(0600));
         Files.writeString(credentials, "aws_access_key_id = x\n");
         assertThatThrownBy(() -> bucket(settings).names(""))

@@ -237,7 +237,7 @@ class AdoptModeTest {
         lose();
         Path log = Files.createDirectory(directory.resolve("state")).resolve("state.db-wal");
         Files.writeString(log, "of another state");
-        assertThatThrownBy(this::restore).hasMessageContaining(log + " exists");
+        assertThatThrownBy(this::restore).hasMessageContaining(log + " already exists");
         assertThat(log).hasContent("of another state");
     }
 
@@ -365,7 +365,8 @@ class AdoptModeTest {
         var operation =
                 new StoredOperations(base.changes(), base.store()).find("op-1").orElseThrow();
         assertThat(operation.state()).isEqualTo(OperationState.NEEDS_ATTENTION);
-        assertThat(operation.causes().getFirst().toString()).contains("it ran when the backup of");
+        assertThat(operation.causes().getFirst().toString())
+                .contains("was running when the backup of");
     }
 
     @Test
@@ -379,9 +380,9 @@ class AdoptModeTest {
 
         assertThat(differences().getPlans(0).getAwayList()).isNotEmpty();
         assertThatThrownBy(this::confirm)
-                .hasMessageContaining("away, so nobody knows what it has obeyed: t1 (")
+                .hasMessageContaining("offline, so their last controller epoch is unknown: t1 (")
                 .hasMessageContaining("--without HOST");
-        assertThatThrownBy(() -> confirm("no-such")).hasMessageContaining("no host is called so");
+        assertThatThrownBy(() -> confirm("no-such")).hasMessageContaining("no host has this name");
         assertThat(startedAnew.getCount()).isOne();
         assertThat(confirm("small/e1")).isEqualTo(2);
     }
@@ -462,14 +463,15 @@ class AdoptModeTest {
 
         var ended = rig.foundation().records().find(upgrades, running.id()).orElseThrow();
         assertThat(ended.state()).isEqualTo(UpgradeRecord.State.FAILED);
-        assertThat(ended.causes().getFirst().cause()).contains("it ran when the backup of");
+        assertThat(ended.causes().getFirst().cause()).contains("was running when the backup of");
     }
 
     @Test
     void anExistingControllerIsNotOverwritten() throws Exception {
         backUp();
 
-        assertThatThrownBy(this::restore).hasMessageContaining("exists; a controller was made");
+        assertThatThrownBy(this::restore)
+                .hasMessageContaining("already exists, and Davit never overwrites");
     }
 
     @Test
@@ -481,7 +483,7 @@ class AdoptModeTest {
         Files.write(file, whole);
         var before = list();
 
-        assertThatThrownBy(this::restore).hasMessageContaining("damaged or cut");
+        assertThatThrownBy(this::restore).hasMessageContaining("corrupt or truncated");
         assertThatThrownBy(() ->
                         Restore.run(
                                 file,
@@ -489,7 +491,7 @@ class AdoptModeTest {
                                 Optional.empty(),
                                 true,
                                 Clock.systemUTC()))
-                .hasMessageContaining("the passphrase is not the one");
+                .hasMessageContaining("the passphrase is wrong");
         assertThat(list()).isEqualTo(before);
     }
 

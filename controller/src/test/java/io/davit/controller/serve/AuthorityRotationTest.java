@@ -134,7 +134,7 @@ class AuthorityRotationTest {
                 .doesNotContain("operator anna");
         var refused = catchThrowableOfType(CliException.class, () -> finish(false));
         assertThat(refused)
-                .hasMessageContaining("would be cut off")
+                .hasMessageContaining("would lose access")
                 .hasMessageContaining("host t1");
 
         assertThat(Pem.certificates(Credential.read(anna).caBundlePem())).hasSize(2);
@@ -177,7 +177,7 @@ class AuthorityRotationTest {
         var refused =
                 catchThrowableOfType(
                         CliException.class, () -> asAnna(c -> c.authorities().goBack(NOTHING)));
-        assertThat(refused).hasMessageContaining("no rotation is under way");
+        assertThat(refused).hasMessageContaining("no rotation is in progress");
     }
 
     /** One that was stolen ends at once; who is connected then renews over that very connection. */
@@ -252,6 +252,6 @@ class AuthorityRotationTest {
     void aSecondRotationWaitsForTheEndOfTheFirst() throws Exception {
         rotate();
         var refused = catchThrowableOfType(CliException.class, this::rotate);
-        assertThat(refused).hasMessageContaining("a rotation is under way");
+        assertThat(refused).hasMessageContaining("a rotation is already in progress");
     }
 }

@@ -90,7 +90,8 @@ class ClusterRightsTest {
                 "prod");
         refused(
                 it -> it.ask(c -> c.agents().list(ListAgentsRequest.getDefaultInstance())),
-                "it is about all clusters, and operator/eve has rights in some only");
+                "this requires access to all clusters, but operator/eve is limited to specific"
+                        + " clusters");
         refused(
                 it ->
                         it.ask(c ->
@@ -125,7 +126,7 @@ class ClusterRightsTest {
         var request = KubeconfigRequest.newBuilder().setCluster("dev").setCsr(csr);
         refused(
                 it -> it.ask(c -> c.clusters().kubeconfig(request.clone().setUser("anna").build())),
-                "cannot make a kubeconfig for others");
+                "cannot create a kubeconfig for another user");
         refused(
                 it ->
                         it.ask(c ->

@@ -107,7 +107,7 @@ class ControllerConfigReaderTest {
         assertThat(parse("names: [a]\nsnapshots: {trials: never}\n").snapshots().trials())
                 .isEmpty();
         assertThatThrownBy(() -> parse("names: [a]\nsnapshots: {trials: nightly, copies: nas}\n"))
-                .hasMessageContaining("snapshots.trials: \"nightly\" is no time between two trials")
+                .hasMessageContaining("snapshots.trials: \"nightly\" is not a valid interval")
                 .hasMessageContaining("snapshots.copies: \"nas\" is not an absolute path");
     }
 
@@ -146,9 +146,10 @@ class ControllerConfigReaderTest {
                                         Optional.of(Path.of("/ca.pem")))));
         assertThatThrownBy(() ->
                         parse(
-                                "names: [a]\nsnapshots: {copies: 's3://B/x', s3: {endpoint:"
+                                "names: [a]\n"
+                                        + "snapshots: {copies: 's3://B/x', s3: {endpoint:"
                                         + " 'https://x/y', colour: red}}\n"))
-                .hasMessageContaining("snapshots.copies: \"s3://B/x\" is no bucket")
+                .hasMessageContaining("snapshots.copies: \"s3://B/x\" is not a valid bucket")
                 .hasMessageContaining("snapshots.s3.endpoint: \"https://x/y\" is not an https://")
                 .hasMessageContaining("snapshots.s3.colour: unknown key");
     }

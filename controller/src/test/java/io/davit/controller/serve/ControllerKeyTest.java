@@ -30,7 +30,7 @@ class ControllerKeyTest {
     }
 
     private static String table() {
-        var text = new StringBuilder("| key | default | what |\n|---|---|---|\n");
+        var text = new StringBuilder("| Key | Default | Description |\n|---|---|---|\n");
         for (ControllerKey key : ControllerKey.ALL) {
             String otherwise = key.otherwise().isEmpty() ? "" : "`" + key.otherwise() + "`";
             text.append("| `%s` | %s | %s |%n".formatted(key.name(), otherwise, key.help()));

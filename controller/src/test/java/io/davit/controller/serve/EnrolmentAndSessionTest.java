@@ -354,7 +354,7 @@ class EnrolmentAndSessionTest {
                                                 .version(VersionRequest.getDefaultInstance()));
                             }
                         })
-                .hasMessageContaining("does not know this call");
+                .hasMessageContaining("does not support this request");
     }
 
     @Test
@@ -458,7 +458,7 @@ class EnrolmentAndSessionTest {
                                 ControllerRig.QUICK,
                                 java.time.Clock.systemUTC(),
                                 new java.security.SecureRandom()))
-                .hasMessageContaining("another controller runs on it");
+                .hasMessageContaining("another controller is using it");
     }
 
     @Test

@@ -109,7 +109,9 @@ class MonitoringTest {
         assertThat(page.headers().firstValue("content-type").orElseThrow())
                 .startsWith("text/plain; version=0.0.4");
         assertThat(page.body())
-                .contains("# HELP davit_controller_version The running controller; always 1.\n")
+                .contains(
+                        "# HELP davit_controller_version Version of the running controller. Always"
+                                + " 1.\n")
                 .contains("# TYPE davit_controller_hosts gauge\n")
                 .contains("davit_controller_hosts 1.0\n")
                 .contains("davit_controller_hosts_connected 0.0\n")
@@ -118,10 +120,10 @@ class MonitoringTest {
 
     @Test
     void aHostIsThereWhileItReports() throws Exception {
-        assertThat(get(hostPage()).statusCode()).as("it is away").isEqualTo(503);
+        assertThat(get(hostPage()).statusCode()).as("the host is offline").isEqualTo(503);
         agent.connect(rig.serving().agentsPort());
         await().untilAsserted(() ->
-                assertThat(get(hostPage()).body()).contains("has no report that is new enough"));
+                assertThat(get(hostPage()).body()).contains("has not sent a recent report"));
         var numbers =
                 ProbeDetails.newBuilder()
                         .setEtcdNumbers(
@@ -176,7 +178,7 @@ class MonitoringTest {
             var refused = send(request("/metrics").header("Authorization", wrong));
             assertThat(refused.statusCode()).as(wrong).isEqualTo(401);
             assertThat(refused.headers().firstValue("www-authenticate")).contains("Bearer");
-            assertThat(refused.body()).isEqualTo("a bearer token is needed\n");
+            assertThat(refused.body()).isEqualTo("a valid bearer token is required\n");
         }
         assertThat(send(request("/nothing")).statusCode()).isEqualTo(401);
         assertThat(get("/nothing").statusCode()).isEqualTo(404);

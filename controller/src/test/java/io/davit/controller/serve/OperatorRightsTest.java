@@ -177,7 +177,7 @@ class OperatorRightsTest {
             assertThat(watchEnded.await(10, TimeUnit.SECONDS)).as("the handler is told").isTrue();
             assertThatThrownBy(() ->
                             thief.ask(c -> c.hosts().list(ListHostsRequest.getDefaultInstance())))
-                    .hasMessageContaining("operator anna is not known here");
+                    .hasMessageContaining("operator anna does not exist");
             other.ask(c -> c.hosts().list(ListHostsRequest.getDefaultInstance()));
             watchers.getLast().onNext(OperationEvent.getDefaultInstance());
             assertThat(others.next()).as("nobody else's call ends").isNotNull();
@@ -209,12 +209,12 @@ class OperatorRightsTest {
     void anAdminRemovesOthersAndOnlyRootTheLastOne() {
         try (Connection admin = Connection.open(anna)) {
             assertThatThrownBy(() -> admin.ask(c -> c.operators().remove(named("anna"))))
-                    .hasMessageContaining("that is you");
+                    .hasMessageContaining("you cannot remove yourself");
             assertThatThrownBy(() -> admin.ask(c -> c.operators().remove(named("nobody"))))
-                    .hasMessageContaining("there is none");
+                    .hasMessageContaining("there is no such operator");
             admin.ask(c -> c.operators().remove(named("otto")));
             assertThatThrownBy(() -> admin.ask(c -> c.operators().remove(named("otto"))))
-                    .hasMessageContaining("there is none");
+                    .hasMessageContaining("there is no such operator");
         }
         removeAsRoot("anna");
         assertThat(operators()).allMatch(KnownOperator::getRemoved);
@@ -238,12 +238,12 @@ class OperatorRightsTest {
             made = admin.ask(c -> c.operators().add(request.build()));
             assertThatThrownBy(() ->
                             admin.ask(c -> c.operators().add(request.setAccess("root").build())))
-                    .hasMessageContaining("none of viewer, maintainer, admin");
+                    .hasMessageContaining("expected viewer, maintainer or admin");
         }
         try (Connection viewer = Connection.open(credential(pair, made))) {
             viewer.ask(c -> c.hosts().list(ListHostsRequest.getDefaultInstance()));
             assertThatThrownBy(() -> viewer.ask(c -> c.operators().remove(named("otto"))))
-                    .hasMessageContaining("access level admin is needed");
+                    .hasMessageContaining("requires the access level admin");
         }
     }
 
@@ -252,7 +252,7 @@ class OperatorRightsTest {
         rig.setLevel("anna", AccessLevel.MAINTAINER, true);
         try (Connection maintainer = Connection.open(anna)) {
             assertThatThrownBy(() -> maintainer.ask(c -> c.operators().remove(named("otto"))))
-                    .hasMessageContaining("access level admin is needed");
+                    .hasMessageContaining("requires the access level admin");
         }
     }
 
@@ -266,7 +266,7 @@ class OperatorRightsTest {
             now.ask(c -> c.hosts().list(ListHostsRequest.getDefaultInstance()));
             assertThatThrownBy(() ->
                             old.ask(c -> c.hosts().list(ListHostsRequest.getDefaultInstance())))
-                    .hasMessageContaining("this is not their certificate");
+                    .hasMessageContaining("the certificate is not their current one");
         }
         assertThat(operators())
                 .filteredOn(operator -> operator.getName().equals("anna"))
@@ -304,7 +304,7 @@ class OperatorRightsTest {
     void anAdminHasToDoWithAllClusters() {
         assertThatThrownBy(
                         () -> rig.newOperator(anna, "mallory", AccessLevel.ADMIN, List.of("dev")))
-                .hasMessageContaining("an admin is root on every host");
+                .hasMessageContaining("an admin has root access to every host");
         var eve = rig.newOperator(anna, "eve", AccessLevel.MAINTAINER, List.of("dev"));
         try (var connection = Connection.open(eve)) {
             connection.ask(c -> c.hosts().list(ListHostsRequest.getDefaultInstance()));

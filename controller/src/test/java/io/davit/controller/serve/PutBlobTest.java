@@ -186,11 +186,11 @@ class PutBlobTest {
         assertRefused(
                 new Call().send(head().setSizeBytes(content.length - 1)).whole().status(),
                 Status.Code.INVALID_ARGUMENT,
-                "more than its");
+                "larger than its declared size");
         assertRefused(
                 new Call().send(head()).send(chunk(0, 1000)).finish(),
                 Status.Code.INVALID_ARGUMENT,
-                "ended after 1000 bytes");
+                "stopped after 1000 bytes");
         assertThat(blobs.discarded).containsExactly("one", "one");
     }
 
@@ -199,11 +199,11 @@ class PutBlobTest {
         assertRefused(
                 new Call().send(head().setSizeBytes((16L << 30) + 1)).status(),
                 Status.Code.RESOURCE_EXHAUSTED,
-                "may be");
+                "the limit is");
         assertRefused(
                 new Call().send(head()).send(chunk(0, CHUNK + 1)).status(),
                 Status.Code.INVALID_ARGUMENT,
-                "a chunk has 65537 bytes");
+                "a chunk has an invalid size of 65537 bytes");
     }
 
     @Test
@@ -211,15 +211,15 @@ class PutBlobTest {
         assertRefused(
                 new Call().send(head()).send(chunk(0, 1000)).send(chunk(2000, 3000)).status(),
                 Status.Code.INVALID_ARGUMENT,
-                "offset 2000 came where 1000 was next");
+                "received offset 2000, expected 1000");
         assertRefused(
                 new Call().send(head()).send(head()).status(),
                 Status.Code.INVALID_ARGUMENT,
-                "a second head");
+                "a second header");
         assertRefused(
                 new Call().send(chunk(0, 10)).status(),
                 Status.Code.INVALID_ARGUMENT,
-                "its first message must have the head");
+                "the first message must contain only the header");
     }
 
     @Test
@@ -235,7 +235,9 @@ class PutBlobTest {
                                                 .setMemberId("1a\n")
                                                 .setEtcdVersion("3.5")))) {
             assertRefused(
-                    new Call().send(wrong).status(), Status.Code.INVALID_ARGUMENT, "its head is ");
+                    new Call().send(wrong).status(),
+                    Status.Code.INVALID_ARGUMENT,
+                    "the header is ");
         }
     }
 
@@ -253,7 +255,7 @@ class PutBlobTest {
         var late = new Call().send(head()).send(chunk(0, 1000));
         await().until(() -> blobs.breaks.size() == 1);
         blobs.breaks.getFirst().run();
-        assertRefused(late.status(), Status.Code.PERMISSION_DENIED, "has ended");
+        assertRefused(late.status(), Status.Code.PERMISSION_DENIED, "has finished");
 
         var removed = new Call().send(head()).send(chunk(0, 1000));
         await().until(() -> blobs.breaks.size() == 2);

@@ -133,16 +133,17 @@ class ReleasesAndArtifactsTest {
                 Files.readAllBytes(TestBundles.whole(rig.releases("k3s").resolve("bundle")));
         String sha256 = Digests.sha256Hex(bundle);
         assertThatThrownBy(() -> send(bundle, "ab".repeat(32), bundle.length))
-                .hasMessageContaining("instead of abab");
+                .hasMessageContaining("expected SHA-256 abab");
         assertThatThrownBy(() -> send(bundle, sha256, bundle.length - 1))
                 .hasMessageContaining(
-                        "%d of %d bytes came".formatted(bundle.length - 1, bundle.length));
+                        "received %d of %d bytes".formatted(bundle.length - 1, bundle.length));
         byte[] damaged = bundle.clone();
         damaged[bundle.length / 2] ^= 1;
         assertThatThrownBy(() -> send(damaged, Digests.sha256Hex(damaged), bundle.length))
-                .hasMessageContaining("nothing of it was kept");
+                .hasMessageContaining("nothing was imported");
         assertThatThrownBy(() -> send(bundle, "../../etc", bundle.length))
-                .hasMessageContaining("SHA-256 is \"../../etc\", not 64 lower-case hex digits");
+                .hasMessageContaining(
+                        "invalid SHA-256 \"../../etc\"; expected 64 lower-case hex digits");
         assertThat(
                         connection
                                 .ask(c ->
@@ -167,7 +168,7 @@ class ReleasesAndArtifactsTest {
         var request = FetchArtifactsRequest.newBuilder().setK3SVersion("v1.34.2+k3s1").build();
         assertThatThrownBy(() -> connection.ask(c -> c.artifacts().fetch(request)))
                 .isInstanceOf(CliException.class)
-                .hasMessageContaining("nearest are v1.34.1+k3s1, v1.33.5+k3s1");
+                .hasMessageContaining("the closest versions are v1.34.1+k3s1, v1.33.5+k3s1");
         var arch =
                 FetchArtifactsRequest.newBuilder()
                         .setK3SVersion("v1.34.1+k3s1")

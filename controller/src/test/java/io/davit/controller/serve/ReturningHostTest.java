@@ -69,7 +69,8 @@ class ReturningHostTest {
             lost.connect(rig.serving().agentsPort());
             assertThat(lost.end().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
             try (var another = new TestAgent()) {
-                assertThat(refusal(another, token).getDescription()).contains("are spent");
+                assertThat(refusal(another, token).getDescription())
+                        .contains("has reached its limit");
             }
         }
     }
@@ -91,7 +92,7 @@ class ReturningHostTest {
     void anotherMachineIsNotTheHost() {
         try (var other = new TestAgent().onMachine("1".repeat(32))) {
             assertThat(refusal(other, tokenForIt()).getDescription())
-                    .contains("another machine", "--replace");
+                    .contains("is not the original host", "--replace");
         }
     }
 
@@ -102,7 +103,7 @@ class ReturningHostTest {
             connection.ask(c -> c.hosts().remove(HostRequest.newBuilder().setHostId(id).build()));
         }
         try (var back = new TestAgent()) {
-            assertThat(refusal(back, token).getDescription()).contains("was removed");
+            assertThat(refusal(back, token).getDescription()).contains("has been removed");
         }
         assertThat(catchThrowableOfType(io.davit.cli.client.CliException.class, this::tokenForIt))
                 .hasMessageContaining("was removed");

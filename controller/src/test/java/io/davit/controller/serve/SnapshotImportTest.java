@@ -80,7 +80,7 @@ class SnapshotImportTest {
         assertThat(run(file, "--spec", spec.toString())).as(said.toString()).isZero();
 
         assertThat(said.toString())
-                .contains("there is no cluster small yet; davit apply -f FILE")
+                .contains("cluster small does not exist yet; run davit apply -f FILE")
                 .contains("davit etcd restore " + NAME);
         assertThat(spec).hasContent("kind: Cluster\n");
         var snapshot = held().find(NAME).orElseThrow();
@@ -94,7 +94,7 @@ class SnapshotImportTest {
                 .isEqualTo(MaterialCopy.of(elsewhere.records, elsewhere.secrets, "small"));
 
         assertThat(run(file)).isZero();
-        assertThat(said.toString()).contains("there already is snapshot " + NAME);
+        assertThat(said.toString()).contains("the controller already has snapshot " + NAME);
 
         Files.delete(held().file(NAME));
         assertThat(run(file)).isZero();
@@ -109,7 +109,7 @@ class SnapshotImportTest {
         content[content.length - 40] ^= 1;
         Path damaged = Files.write(directory.resolve("damaged"), content);
         assertThat(run(damaged)).isEqualTo(ExitCode.FAILED);
-        assertThat(said.toString()).contains("damaged or cut");
+        assertThat(said.toString()).contains("corrupt or truncated");
         assertThat(held().all()).isEmpty();
         var base = rig.foundation();
         assertThat(MaterialCopy.of(base.records(), base.secrets(), "small")).isEmpty();
@@ -119,7 +119,7 @@ class SnapshotImportTest {
         Path namesake = exported(other.with("small"), "other.snapshot");
         assertThat(run(namesake)).isEqualTo(ExitCode.FAILED);
         assertThat(said.toString())
-                .contains("another cluster of the name small")
+                .contains("a different cluster named small")
                 .contains("davit clusters remove small");
     }
 }

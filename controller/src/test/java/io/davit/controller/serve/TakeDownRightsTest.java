@@ -82,10 +82,10 @@ class TakeDownRightsTest {
 
         store(OperationState.NEEDS_APPROVAL);
         assertThatThrownBy(() -> ask(c -> c.operations().approve(END)))
-                .hasMessageContaining("takes a cluster down: that needs access level admin");
+                .hasMessageContaining("removes a cluster, which requires the access level admin");
         store(OperationState.NEEDS_ATTENTION);
         assertThatThrownBy(() -> ask(c -> c.operations().resume(END)))
-                .hasMessageContaining("takes a cluster down: that needs access level admin");
+                .hasMessageContaining("removes a cluster, which requires the access level admin");
         assertThat(decisions()).isZero();
     }
 

@@ -38,7 +38,11 @@ class SnapshotSourceTest {
 
     @Test
     void theLeaderGivesItWhereNobodyElseCan() {
-        assertThat(of(member("1", 100), new Silent("it is away"), member("3", 100, false, false)))
+        assertThat(
+                        of(
+                                member("1", 100),
+                                new Silent("the host is offline"),
+                                member("3", 100, false, false)))
                 .isEqualTo(new Chosen("e1", 20480));
     }
 
@@ -58,7 +62,7 @@ class SnapshotSourceTest {
     void whereNobodyCanEachSaysWhy() {
         var choice =
                 of(
-                        new Silent("it is away"),
+                        new Silent("the host is offline"),
                         SnapshotSource.answer(
                                 new ProbeReading(
                                         "etcd",
@@ -71,10 +75,10 @@ class SnapshotSourceTest {
         assertThat(((Nobody) choice).why())
                 .extracting(Blocker::host, Blocker::cause)
                 .containsExactly(
-                        org.assertj.core.api.Assertions.tuple("e1", "it is away"),
+                        org.assertj.core.api.Assertions.tuple("e1", "the host is offline"),
                         org.assertj.core.api.Assertions.tuple(
-                                "e2", "its member does not answer: connection refused"),
+                                "e2", "the etcd member does not respond: connection refused"),
                         org.assertj.core.api.Assertions.tuple(
-                                "e3", "its member answers no linearizable read"));
+                                "e3", "the etcd member cannot serve a linearizable read"));
     }
 }

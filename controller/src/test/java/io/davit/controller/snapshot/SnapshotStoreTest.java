@@ -170,7 +170,7 @@ class SnapshotStoreTest {
         var first = snapshotStore.open("small", HOST, ofSize(OLD, size));
         assertThatThrownBy(() -> snapshotStore.open("other", HOST, ofSize("second", size)))
                 .isInstanceOf(BlobRefusedException.class)
-                .hasMessageContaining("MiB free");
+                .hasMessageContaining("MiB of free disk space");
         first.discard();
         snapshotStore.open("other", HOST, ofSize("second", size)).discard();
         assertThat(files()).isEmpty();

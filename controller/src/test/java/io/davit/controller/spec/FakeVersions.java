@@ -47,7 +47,8 @@ record FakeVersions(Optional<K3sVersion> stable) implements DefaultVersions {
     public Choice<EtcdVersion> etcd(String cluster, K3sVersion k3s, String minor) {
         return k3s.minor() == 33
                 ? new NotChosen<>("there is no etcd 3.6 in /srv/etcd")
-                : new Chosen<>(EtcdVersion.parse("3.6.14").orElseThrow(), "goes with K3s " + k3s);
+                : new Chosen<>(
+                        EtcdVersion.parse("3.6.14").orElseThrow(), "the default for K3s " + k3s);
     }
 
     @Override

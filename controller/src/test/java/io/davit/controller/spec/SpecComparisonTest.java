@@ -54,8 +54,8 @@ class SpecComparisonTest {
         assertThat(SpecComparison.of(Specs.ha(), read, Set.of()).problems())
                 .extracting(Problem::message)
                 .containsExactly(
-                        "the load balancers' port would move from 6443 to 8443, which nobody"
-                                + " wrote: one of them is beside a server now, or no more");
+                        "the default load balancer port would change from 6443 to 8443, because it"
+                            + " depends on whether a load balancer shares a host with a server");
         String written = next.replace("  hosts:", "  loadBalancer: {port: 8443}\n  hosts:");
         assertThat(
                         SpecComparison.of(

@@ -72,7 +72,9 @@ class SpecProblemsTest {
         assertThat(read.notes())
                 .isEqualTo(
                         new VersionNotes(
-                                "newest stable on a day", "goes with K3s v1.34.2+k3s1", List.of()));
+                                "newest stable on a day",
+                                "the default for K3s v1.34.2+k3s1",
+                                List.of()));
         var empty = bare.replace("  network:", "  k3s:\n  etcd: {}\n  network:");
         assertThat(read(empty, FakeVersions.stable("v1.34.2+k3s1")).spec()).isEqualTo(read.spec());
     }

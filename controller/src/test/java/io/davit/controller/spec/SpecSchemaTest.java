@@ -284,7 +284,7 @@ class SpecSchemaTest {
                             List.of(
                                     unknown.getFirst()
                                             .remedy()
-                                            .replace("known here: ", "")
+                                            .replace("valid keys: ", "")
                                             .split(", ")));
             known.remove("auth"); // known only to be refused: a spec is no place for passwords
             var properties = new TreeSet<String>();

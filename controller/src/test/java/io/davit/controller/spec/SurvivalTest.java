@@ -31,6 +31,6 @@ class SurvivalTest {
                 .extracting(Part::name)
                 .containsExactly("API", "endpoint");
         assertThat(Survival.without(spec, Set.of("e2")).parts().getFirst())
-                .isEqualTo(new Part("etcd", true, "2 of 3 members, 2 are needed"));
+                .isEqualTo(new Part("etcd", true, "2 of 3 members, 2 required"));
     }
 }

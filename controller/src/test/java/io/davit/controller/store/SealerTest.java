@@ -50,7 +50,7 @@ class SealerTest {
     void anotherKeyIsToldByItsId() {
         var other = new Sealer("k2", Secret.random(random, 32), random);
         assertThatThrownBy(() -> other.open("a", sealer.seal("a", secret)))
-                .hasMessageContaining("sealed by key k1")
+                .hasMessageContaining("encrypted with key k1")
                 .hasMessageContaining("key k2");
     }
 
@@ -63,7 +63,7 @@ class SealerTest {
         Sealed sealed = KeyFile.read(file, random).seal("a", secret);
         assertThat(KeyFile.read(file, random).open("a", sealed)).isEqualTo(secret);
         assertThatThrownBy(() -> KeyFile.create(file, random, Optional.empty()))
-                .hasMessageContaining("exists already");
+                .hasMessageContaining("already exists");
     }
 
     @Test

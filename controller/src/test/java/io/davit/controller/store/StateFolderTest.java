@@ -118,7 +118,7 @@ class StateFolderTest {
     void aStateWhoseLogWasNotMovedIntoItIsRefused() throws Exception {
         Files.writeString(database.resolveSibling("state.db-wal"), "what was written last");
         assertThatThrownBy(() -> StateFolder.put(folder, database, Optional.empty()))
-                .hasMessageContaining("could not finish it in " + directory);
+                .hasMessageContaining("could not finish writing it in " + directory);
         assertThat(folder).doesNotExist();
     }
 

@@ -87,13 +87,13 @@ class TrialRestoresTest {
     void whatIsNotWhatWasTakenIsFound() throws Exception {
         held.take("prod", NAME, snapshot(), 7);
         trials(EtcdReleases.STAND_IN, OPENED, Duration.ofDays(1)).look();
-        assertThat(tried().problem()).contains("revision 6").contains("revision 7 was noted");
+        assertThat(tried().problem()).contains("revision 6").contains("was taken at revision 7");
         assertThat(tried().lastSuccess()).isEmpty();
 
         held.take("prod", "20261124-120000-aaaa", snapshot(), 6);
         held.clock.advance(Duration.ofHours(6));
         trials(EtcdReleases.STAND_IN, "/bootstrap/ffffffffffff", Duration.ofDays(1)).look();
-        assertThat(tried().problem()).contains("opens with no token");
+        assertThat(tried().problem()).contains("none of this controller's tokens decrypts");
         assertNothingLies();
     }
 
@@ -128,7 +128,7 @@ class TrialRestoresTest {
         try (var _ = held.room.promise(held.state.resolve("more"), free - Room.RESERVE, 0)) {
             trials.look();
         }
-        assertThat(tried().problem()).contains("MiB are needed");
+        assertThat(tried().problem()).contains("MiB required");
         assertNothingLies();
         held.clock.advance(Duration.ofHours(6));
         trials.look();

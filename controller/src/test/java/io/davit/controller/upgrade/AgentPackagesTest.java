@@ -81,7 +81,7 @@ class AgentPackagesTest {
         Path state = Files.createDirectory(directory.resolve("state"));
         assertThatThrownBy(() ->
                         AgentPackages.lay(state, "ab", 1L << 60, InputStream.nullInputStream()))
-                .hasMessageContaining("MiB are free");
+                .hasMessageContaining("MiB free");
         assertThat(state).isEmptyDirectory();
     }
 
@@ -101,11 +101,11 @@ class AgentPackagesTest {
     void whatIsNoAgentOrIsNotWhatItsNameSaysIsRefused() throws IOException {
         Files.createDirectories(directory.resolve("imported"));
         assertThatThrownBy(() -> packages().take(ROOT, "0".repeat(64)))
-                .hasMessageContaining("it is not in");
+                .hasMessageContaining("the file is not in");
         Files.writeString(
                 directory.resolve("imported").resolve("1".repeat(64) + ".tar.gz"), "nothing");
         assertThatThrownBy(() -> packages().take(ROOT, "1".repeat(64)))
-                .hasMessageContaining("cannot import an agent");
+                .hasMessageContaining("cannot import the agent package");
         Files.move(
                 TestPackage.amd64("0.2.0", "c").write(directory.resolve("imported")),
                 directory.resolve("imported").resolve("2".repeat(64) + ".tar.gz"));
@@ -116,7 +116,7 @@ class AgentPackagesTest {
             String sha256 = lay(bad);
             assertThatThrownBy(() -> packages().take(ROOT, sha256))
                     .as(bad.toString())
-                    .hasMessageContaining("cannot import an agent");
+                    .hasMessageContaining("cannot import the agent package");
         }
         assertThat(packages().all()).isEmpty();
     }

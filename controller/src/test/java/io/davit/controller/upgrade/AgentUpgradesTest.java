@@ -260,7 +260,7 @@ class AgentUpgradesTest {
         agents.behave(NEXT.build(), Behaviour.WRONG_VERSION);
         begin("w1");
         ended();
-        assertThat(causes().getFirst()).contains("it reports version 9.9.9, 0.2.0 was ordered");
+        assertThat(causes().getFirst()).contains("the agent reports version 9.9.9, expected 0.2.0");
     }
 
     @Test
@@ -300,7 +300,9 @@ class AgentUpgradesTest {
         assertThat(causes())
                 .singleElement()
                 .asString()
-                .contains("there is no agent 0.2.0 for its architecture zzz");
+                .contains(
+                        "the controller has no agent package 0.2.0 for the host's architecture"
+                                + " zzz");
     }
 
     @Test
@@ -316,7 +318,7 @@ class AgentUpgradesTest {
         agents.deaf(id("w1"));
         begin("w1");
         assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.FAILED);
-        assertThat(causes().getFirst()).contains("does not answer");
+        assertThat(causes().getFirst()).contains("does not respond");
     }
 
     @Test
@@ -328,7 +330,7 @@ class AgentUpgradesTest {
         timer.sleep(Duration.ofMinutes(HostOrders.LONGEST_MINUTES));
         assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.CANCELLED);
         assertThat(of("w1").state()).isEqualTo(HostUpgrade.State.LOST);
-        assertThat(of("w1").detail()).contains("45 minutes; it says: still at it");
+        assertThat(of("w1").detail()).contains("45 minutes; last status: still at it");
     }
 
     @Test
@@ -339,7 +341,9 @@ class AgentUpgradesTest {
         store.refused.set(20);
         fleet.broken = true;
         assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.FAILED);
-        assertThat(causes().getFirst()).contains("the controller failed").contains("broken fleet");
+        assertThat(causes().getFirst())
+                .contains("internal error in the controller")
+                .contains("broken fleet");
         assertThat(store.refused.get()).isNegative();
     }
 
@@ -473,7 +477,11 @@ class AgentUpgradesTest {
     @Test
     void theControllerComesFirstAndNobodyFallsTwoVersionsBack() throws Exception {
         for (var each :
-                Map.of("0.3.0", "the controller first", "0.0.9", "it would get no steps")
+                Map.of(
+                                "0.3.0",
+                                "the controller first",
+                                "0.0.9",
+                                "cannot manage hosts with an agent this old")
                         .entrySet()) {
             TestPackage.amd64(each.getKey(), "x").write(directory.resolve("own"));
             var answer = upgrades().begin(ANNA, new Request(List.of(), each.getKey(), false));

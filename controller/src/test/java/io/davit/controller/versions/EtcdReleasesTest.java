@@ -32,9 +32,9 @@ class EtcdReleasesTest {
     @Test
     void everyK3sGetsTheEtcdOfItsLine() {
         assertThat(web.forK3s(k3s("v1.30.4+k3s1")))
-                .isEqualTo(new Chosen<>(etcd("3.5.33"), "goes with K3s v1.30"));
+                .isEqualTo(new Chosen<>(etcd("3.5.33"), "the default for K3s v1.30"));
         assertThat(web.forK3s(k3s("v1.34.1+k3s1")))
-                .isEqualTo(new Chosen<>(etcd("3.6.14"), "goes with K3s v1.34"));
+                .isEqualTo(new Chosen<>(etcd("3.6.14"), "the default for K3s v1.34"));
     }
 
     @Test
@@ -43,12 +43,14 @@ class EtcdReleasesTest {
                 .isEqualTo(
                         new Chosen<>(
                                 etcd("3.7.1"),
-                                "that of K3s v1.37; this Davit has no line for v1.99"));
+                                "the default for K3s v1.37, because this version of Davit has no"
+                                        + " entry for v1.99"));
         assertThat(web.forK3s(k3s("v1.16.0+k3s1")))
                 .isEqualTo(
                         new Chosen<>(
                                 etcd("3.5.33"),
-                                "that of K3s v1.21; this Davit has no line for v1.16"));
+                                "the default for K3s v1.21, because this version of Davit has no"
+                                        + " entry for v1.16"));
     }
 
     private static EtcdReleases brought(String k3s, String... etcd) {
@@ -74,7 +76,7 @@ class EtcdReleasesTest {
                         brought("v1.34.1+k3s1", "3.5.16", "3.6.2", "3.7.9")
                                 .forK3s(k3s("v1.34.1+k3s1"));
         assertThat(chosen.version()).isEqualTo(etcd("3.6.2"));
-        assertThat(chosen.note()).contains("that came in bundles");
+        assertThat(chosen.note()).contains("chosen from the imported bundles");
         assertThat(brought("v1.34.1+k3s1", "3.7.9").forK3s(k3s("v1.34.1+k3s1")))
                 .as("only one that is too new")
                 .isEqualTo(web.forK3s(k3s("v1.34.1+k3s1")));
@@ -94,9 +96,9 @@ class EtcdReleasesTest {
     @Test
     void anEtcdWithKnownHolesIsWarnedOf() {
         assertThat(web.warning(etcd("3.5.16")))
-                .contains("etcd 3.5.16 has known security holes; 3.5.33 has them mended");
+                .contains("etcd 3.5.16 has known vulnerabilities that are fixed in 3.5.33");
         assertThat(web.warning(etcd("3.4.23")).orElseThrow())
-                .contains("no security fixes any more");
+                .contains("no longer receives security fixes");
         assertThat(web.warning(etcd("3.6.14"))).isEmpty();
         assertThat(web.warning(etcd("3.8.0"))).isEmpty();
     }
@@ -110,7 +112,8 @@ class EtcdReleasesTest {
         assertThat(offline.forK3s(k3s("v1.34.1+k3s1")))
                 .isEqualTo(
                         new Chosen<>(
-                                etcd("3.6.15"), "goes with K3s v1.34, newest in " + directory));
+                                etcd("3.6.15"),
+                                "the default for K3s v1.34, newest in " + directory));
         assertThat(offline.forK3s(k3s("v1.30.1+k3s1")))
                 .isEqualTo(new NotChosen<>("there is no etcd 3.5 in " + directory));
         assertThat(EtcdReleases.of("/no/such/place").forK3s(k3s("v1.34.1+k3s1")))

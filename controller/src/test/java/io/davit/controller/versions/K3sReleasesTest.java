@@ -165,7 +165,7 @@ class K3sReleasesTest {
                 .isEqualTo(
                         new Chosen<>(
                                 k3s("v1.34.1+k3s1"),
-                                "newest stable on 2026-11-23; nothing newer is known: "
+                                "newest stable on 2026-11-23; cannot check for a newer release: "
                                         + server.channels()
                                         + " answered 503"));
         var told = releases.overview().answers().getFirst();
@@ -195,7 +195,7 @@ class K3sReleasesTest {
                         Optional.empty(),
                         store,
                         clock);
-        assertThat(unknown(moved)).contains("/elsewhere: no channel in it has a K3s version");
+        assertThat(unknown(moved)).contains("/elsewhere: none of its channels has a K3s version");
     }
 
     @Test
@@ -243,7 +243,7 @@ class K3sReleasesTest {
     @Test
     void pagesThatTakeTooLongTogetherAreGivenUp() throws Exception {
         assertThat(unknown(list(usual(), 10, Duration.ofNanos(-1))))
-                .endsWith("its pages take longer than -1 s");
+                .endsWith("reading all pages took longer than -1 s");
     }
 
     @Test
@@ -256,7 +256,7 @@ class K3sReleasesTest {
     void anAnswerWithoutEndIsCutOff() throws Exception {
         server.body("/releases", "[" + " ".repeat(200_000) + "]");
         assertThat(unknown(list(new Web(Duration.ofSeconds(20), 100_000), 10)))
-                .contains("the answer is longer than 100000 bytes");
+                .contains("the response is larger than 100000 bytes");
     }
 
     @Test
@@ -417,7 +417,7 @@ class K3sReleasesTest {
                                         Optional.empty(),
                                         store,
                                         clock)))
-                .isEqualTo("no K3s release is in " + directory);
+                .isEqualTo("no K3s release found in " + directory);
         assertThat(
                         unknown(
                                 K3sReleases.of(

@@ -222,7 +222,7 @@ public final class ControlPlaneRole implements CredentialedPlanner {
         return work.action(
                 "admit-next-token",
                 new RunAction("admit-next-token", Map.of()),
-                new Reason(Why.ORDER, "servers start with either token"),
+                new Reason(Why.ORDER, "servers must accept both the old and the new token"),
                 List.of());
     }
 
@@ -234,7 +234,7 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                                 .action(
                                         "refuse-earlier-tokens",
                                         new RunAction("refuse-earlier-tokens", Map.of()),
-                                        new Reason(Why.ORDER, "all servers have another token"),
+                                        new Reason(Why.ORDER, "all servers have the new token"),
                                         after))
                 .toList();
     }
@@ -277,7 +277,7 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                 work.controller(
                         "first",
                         new MarkFirstServerStarting(name, first.get().host().id()),
-                        new Reason(Why.ORDER, "exactly one server starts first"),
+                        new Reason(Why.ORDER, "one server must start before the others"),
                         after);
                 startFirst(context, first.get(), draft, List.of(work.stepId("first")));
                 yield true;
@@ -295,18 +295,19 @@ public final class ControlPlaneRole implements CredentialedPlanner {
 
     private static Blocker firstIsAway(String host) {
         return Blocker.of(
-                        "it is away, and is the first server: no other may start before it is done",
-                        "bring the host back; where the cluster was just restored, do that again"
-                                + " with --off "
+                        "the host is offline; it is the first server, and no other server can start"
+                                + " until it has initialized the cluster",
+                        "bring the host back online; if you have just restored the cluster, repeat"
+                                + " the restore with --off "
                                 + host)
                 .at(host, ROLE);
     }
 
     private static Blocker firstIsNone(String host) {
         return Blocker.of(
-                        "it may have begun the cluster's data as its first server, and no other"
-                                + " may start before it is done",
-                        "give it the role control-plane again until the cluster is up")
+                        "the host is the first server and may have started to initialize the"
+                                + " cluster; no other server can start until it has finished",
+                        "keep the role control-plane on this host until the cluster is up")
                 .at(host, ROLE);
     }
 
@@ -318,22 +319,25 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                 "await-ping",
                 List.of(ProbeCall.of("ping")),
                 Deadlines.HEALTHY,
-                new Reason(Why.NOT_READY, "first server answers"),
+                new Reason(Why.NOT_READY, "the first server must respond"),
                 after);
         work.controller(
                 "await-bootstrap-key",
                 new AwaitProbe(
                         Observers.of(
-                                context, draft, Role.ETCD, "whether its bootstrap data is stored"),
+                                context,
+                                draft,
+                                Role.ETCD,
+                                "whether the first server's bootstrap data is stored"),
                         "etcd",
                         ProbeCall.of("bootstrap-key"),
                         Deadlines.HEALTHY),
-                new Reason(Why.NOT_READY, "its bootstrap data is stored in etcd"),
+                new Reason(Why.NOT_READY, "the first server must store its bootstrap data in etcd"),
                 List.of());
         work.controller(
                 "first-done",
                 new MarkFirstServerStarted(first.host().name(), first.host().id()),
-                new Reason(Why.ORDER, "the others may start"),
+                new Reason(Why.ORDER, "the other servers can now start"),
                 List.of());
         draft.reached(Milestone.ENDPOINT_ANSWERS, List.of(work.stepId("first-done")));
         joins(context, first);
@@ -343,10 +347,10 @@ public final class ControlPlaneRole implements CredentialedPlanner {
         var downtime =
                 new Downtime(
                         servers.size() == 1,
-                        "the Kubernetes API is away while its only ready server restarts",
+                        "the Kubernetes API is unavailable while the only ready server restarts",
                         context.hosts(Role.CONTROL_PLANE).size() == 1
                                 ? "it is the only control-plane host"
-                                : "no other control-plane host is here");
+                                : "no other control-plane host is online");
         var endpoint = draft.after(Milestone.ENDPOINT_ANSWERS);
         var healthy = new ArrayList<>(endpoint);
         healthy.addAll(draft.after(Milestone.MAY_UPGRADE));
@@ -435,7 +439,7 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                     .controller(
                             "may-restart",
                             new MayRestart(server.host().id(), context.allowDowntime()),
-                            new Reason(Why.ORDER, "another server is ready"),
+                            new Reason(Why.ORDER, "another server must be ready"),
                             healthy);
             // a load balancer that fails to drain brings nobody to this server for long: its own
             // check finds the server down
@@ -444,7 +448,7 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                             "drained",
                             new AwaitTurn(
                                     drain.begin(List.of(server.work().stepId("may-restart")))),
-                            new Reason(Why.ORDER, "no new connections"),
+                            new Reason(Why.ORDER, "the server must not receive new connections"),
                             List.of());
         }
         if (upgrade) {
@@ -491,13 +495,13 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                         .flatMap(Optional::stream)
                         .toList(),
                 Deadlines.NODE_READY,
-                new Reason(Why.NOT_READY, "API and node"),
+                new Reason(Why.NOT_READY, "the API server and the node must be ready"),
                 List.of());
         if (!server.joined()) {
             work.controller(
                     "joined",
                     new MarkJoined(server.host().name(), server.host().id(), ROLE),
-                    new Reason(Why.ORDER, "came up once"),
+                    new Reason(Why.ORDER, "first successful start"),
                     List.of());
         }
         return work.stepId("await");
@@ -517,7 +521,7 @@ public final class ControlPlaneRole implements CredentialedPlanner {
         work.action(
                 "forget-password",
                 new RunAction("node-forget-password", Map.of("name", name, "uid", "")),
-                new Reason(Why.REPLACED, "its password"),
+                new Reason(Why.REPLACED, "node password"),
                 List.of());
     }
 }

@@ -57,7 +57,7 @@ final class RestoredDatastore {
                         work.action(
                                 ACTION,
                                 new RunAction(ACTION, Map.of()),
-                                new Reason(Why.ORDER, "its datastore is one from before"),
+                                new Reason(Why.ORDER, "the datastore was restored from a snapshot"),
                                 opened));
     }
 }

@@ -56,9 +56,9 @@ final class BringUp {
             } else {
                 draft.block(
                         Blocker.of(
-                                        "it is away, and etcd cannot be bootstrapped without all"
-                                                + " its members",
-                                        "bring the host back")
+                                        "the host is offline, and bootstrapping etcd requires all"
+                                                + " members",
+                                        "bring the host back online")
                                 .at(member.host(), MemberWork.ROLE));
             }
         }
@@ -79,7 +79,7 @@ final class BringUp {
                                         .formatted(
                                                 EtcdState.names(bootstrap.members()),
                                                 EtcdState.names(wanted)),
-                                "keep the hosts with the role etcd as they are until it is up")
+                                "do not change which hosts have the role etcd until etcd is up")
                         .at("", MemberWork.ROLE));
         return false;
     }
@@ -116,7 +116,8 @@ final class BringUp {
                 works.stream().map(it -> it.stepId("await")).toList(),
                 EtcdBootstrap.tolerance(bootstrap.members().size()) + " after this step");
         draft.reached(Milestone.ETCD_DONE, List.of(DONE));
-        works.forEach(member -> member.firstStartIsOver("after bootstrap", List.of(DONE)));
+        works.forEach(member ->
+                member.firstStartIsOver("the etcd bootstrap has finished", List.of(DONE)));
     }
 
     private void mark(String id, ControllerWork work, List<String> after, String tolerance) {
@@ -124,7 +125,7 @@ final class BringUp {
                 Step.of(
                                 id,
                                 work,
-                                new Reason(Why.ORDER, "a cluster is bootstrapped once"),
+                                new Reason(Why.ORDER, "etcd must be bootstrapped only once"),
                                 Deadlines.CONTROLLER)
                         .about("", MemberWork.ROLE)
                         .after(after)

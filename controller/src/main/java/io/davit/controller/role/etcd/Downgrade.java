@@ -79,8 +79,10 @@ final class Downgrade {
                             .collect(Collectors.joining(", "));
             draft.block(
                     Blocker.of(
-                            "nobody can join etcd before a member has gone back to " + wanted,
-                            "take the role etcd from %s, apply, and give it back then"
+                            "no member can join etcd until an existing member has been downgraded"
+                                    + " to "
+                                    + wanted,
+                            "remove the role etcd from %s and apply, then add the role again"
                                     .formatted(names)));
         }
         return List.of();
@@ -100,7 +102,9 @@ final class Downgrade {
                 newest(),
                 "downgrade-enable",
                 new RunAction("downgrade-enable", Map.of("to", wanted.line())),
-                new Reason(Why.ORDER, "the data get the form of " + wanted.line()),
+                new Reason(
+                        Why.ORDER,
+                        "the data must be converted to the format of etcd " + wanted.line()),
                 after);
     }
 
@@ -120,7 +124,7 @@ final class Downgrade {
                                 host,
                                 "downgrade-end",
                                 CANCEL,
-                                new Reason(Why.ORDER, "a member holds the older form now"),
+                                new Reason(Why.ORDER, "a member now runs the older version"),
                                 healthy))
                 .orElse(List.of());
     }

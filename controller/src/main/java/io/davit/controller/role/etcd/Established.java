@@ -165,9 +165,10 @@ final class Established {
         if (gone) {
             draft.block(
                     Blocker.of(
-                                    "the data directory of this etcd member is gone, and a member"
-                                            + " never starts empty",
-                                    "mount its disk again; if it is lost, " + withoutData())
+                                    "the data directory of this etcd member is missing, and Davit"
+                                            + " never starts an existing member without its data",
+                                    "mount the member's disk again; if the data is lost, "
+                                            + withoutData())
                             .at(host.name(), MemberWork.ROLE));
         }
     }
@@ -179,9 +180,9 @@ final class Established {
                         .filter(it -> context.host(it.host()).here() && !hasData(it))
                         .count();
         return 2 * lost >= etcd.members().size()
-                ? "too few members have theirs: davit etcd restore SNAPSHOT"
-                : "take the role etcd from this host, apply, and give it back: it joins as a new"
-                        + " member";
+                ? "run `davit etcd restore SNAPSHOT`, because too few members still have their data"
+                : "remove the role etcd from this host and apply, then add the role again so that"
+                        + " the host joins as a new member";
     }
 
     private boolean hasData(Member member) {
@@ -202,11 +203,11 @@ final class Established {
                 .ifPresent(now ->
                         draft.block(
                                 Blocker.of(
-                                                "this etcd member runs on the data %s, and the controller knows only %s"
+                                                "this etcd member uses the data directory %s, but the controller expects %s"
                                                         .formatted(now, member.dataDirectory()),
-                                                "the controller's state is from before the cluster"
-                                                        + " was restored: restore a newer backup of"
-                                                        + " it (docs/backup.md)")
+                                                "the controller's state is older than the last"
+                                                        + " restore of the cluster; restore a newer"
+                                                        + " controller backup (see docs/backup.md)")
                                         .at(host.name(), MemberWork.ROLE)));
     }
 
@@ -221,13 +222,13 @@ final class Established {
         return members == 1
                 ? new Downtime(
                         true,
-                        "etcd serves nothing while its only member restarts",
-                        "it is the only etcd member, and nothing of the cluster works without it")
+                        "etcd is unavailable while its only member restarts",
+                        "it is the only etcd member, and the Kubernetes API depends on it")
                 : new Downtime(
                         members == 2,
-                        "etcd serves nothing while one of its two members restarts",
-                        "it is one of two etcd members, and neither serves without the other (a"
-                                + " third one changes that)");
+                        "etcd is unavailable while one of its two members restarts",
+                        "it is one of two etcd members, and etcd has no quorum without both (a"
+                                + " third member avoids this)");
     }
 
     /**
@@ -242,7 +243,8 @@ final class Established {
         // a member that has lost the others runs on, and it may be only their agents that are away
         MemberChanges.withoutQuorum(context, etcd.members())
                 .filter(_ -> context.nodes().isEmpty())
-                .ifPresent(it -> draft.warn("it seems that " + it.cause() + "; " + it.remedy()));
+                .ifPresent(
+                        it -> draft.warn("possible problem: " + it.cause() + "; " + it.remedy()));
         var against = new ArrayList<Blocker>();
         var members = new ArrayList<>(etcd.members());
         for (Member member : membership.lost()) {
@@ -291,29 +293,30 @@ final class Established {
     /** etcd lets nobody join while it misses one that has a vote. */
     private Blocker isMissed(Member member) {
         return Blocker.of(
-                        "it is away, and meanwhile no member of etcd can join",
-                        "bring it back; if it never comes back, " + withoutIt(member.host()))
+                        "the host is offline, and no new member can join etcd until it is back",
+                        "bring the host back online; if it is permanently lost, "
+                                + withoutIt(member.host()))
                 .at(member.host(), MemberWork.ROLE);
     }
 
     /** To give it up takes a server, which may have to learn of the members of today first. */
     private String withoutIt(String host) {
         if (context.host(host).has(Role.CONTROL_PLANE) && !context.hasServer()) {
-            return "another machine takes its place, since no other server knows the nodes: apply"
-                    + " with --replace "
+            return "replace it with another machine, because no other server is running: apply with"
+                    + " --replace "
                     + host;
         }
         if (context.hosts(Role.ETCD).size() == 1
                 || noServerServes() && membership.staying().isEmpty()) {
-            return "another machine takes its place: apply with --replace " + host;
+            return "replace it with another machine: apply with --replace " + host;
         }
         return noServerServes()
-                ? "mend the servers first: take the role etcd from %s, apply, and give it back then"
+                ? "repair the servers first: remove the role etcd from %s and apply, then add the role again"
                         .formatted(
                                 membership.coming().stream()
                                         .map(Member::host)
                                         .collect(Collectors.joining(", ")))
-                : "take it out of the file, and give it up with --unreachable " + host;
+                : "remove it from the spec and force-remove it with --unreachable " + host;
     }
 
     /** Those that served until now. */

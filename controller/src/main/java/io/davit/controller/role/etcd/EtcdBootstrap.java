@@ -83,6 +83,10 @@ record EtcdBootstrap(boolean begun, String incarnation, String token, List<Membe
 
     /** "etcd may lose 1 of 3" */
     static String tolerance(int members) {
-        return "etcd may lose " + (members - 1) / 2 + " of " + members;
+        return "etcd tolerates the loss of "
+                + (members - 1) / 2
+                + " of "
+                + members
+                + (members == 1 ? " member" : " members");
     }
 }

@@ -24,7 +24,7 @@ public final class EtcdRole implements EtcdPlanner {
         int members = context.hosts(Role.ETCD).size();
         if (members % 2 == 0) {
             draft.warn(
-                    "%d etcd members may lose %s, as %d may; %d may lose %d"
+                    "an even number of etcd members adds no fault tolerance: of %d members %s can fail, the same as with %d; with %d members, %d can fail"
                             .formatted(
                                     members,
                                     members == 2 ? "none" : members / 2 - 1,

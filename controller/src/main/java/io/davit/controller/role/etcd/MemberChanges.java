@@ -105,9 +105,9 @@ final class MemberChanges {
         return verdict instanceof QuorumGuard.Refused refused
                 ? Optional.of(
                         Blocker.of(
-                                        "cannot take it out of etcd: " + refused.why(),
-                                        "bring the other members back first, or add one in the same"
-                                                + " apply")
+                                        "cannot remove the member from etcd: " + refused.why(),
+                                        "bring the other members back online first, or add a member"
+                                                + " in the same apply")
                                 .at(member.host(), ROLE))
                 : Optional.empty();
     }
@@ -123,7 +123,7 @@ final class MemberChanges {
         missing.removeAll(able);
         return Optional.of(
                 Blocker.of(
-                                "etcd has no quorum: of its members %s %s %s here, and %d %s needed"
+                                "etcd has no quorum: of the members %s, %s %s available, and %d %s required"
                                         .formatted(
                                                 EtcdState.names(members),
                                                 able.isEmpty()
@@ -132,9 +132,10 @@ final class MemberChanges {
                                                 able.size() > 1 ? "are" : "is",
                                                 needed,
                                                 needed > 1 ? "are" : "is"),
-                                "bring the others back with their disks; where they are lost for"
-                                    + " good, enrol new machines (at other addresses: HOST=ADDRESS)"
-                                    + " and restore a snapshot: davit etcd restore SNAPSHOT"
+                                "bring the other members back online with their disks; if they are"
+                                    + " permanently lost, enroll new machines and restore a"
+                                    + " snapshot (use HOST=ADDRESS if an address changes): davit"
+                                    + " etcd restore SNAPSHOT"
                                         + missing.stream()
                                                 .map(it -> " --replace " + it.host())
                                                 .collect(Collectors.joining()))
@@ -156,7 +157,10 @@ final class MemberChanges {
     /** It has joined, which was not noted; it is among the members. */
     void seen(Joining joined) {
         begin("had-joined", joined, List.of()); // another machine may join under this name
-        end(stepId(joined.member(), "has-vote"), joined, new Reason(Why.ORDER, "etcd says so"));
+        end(
+                stepId(joined.member(), "has-vote"),
+                joined,
+                new Reason(Why.ORDER, "etcd has confirmed the membership change"));
     }
 
     /** The end of a membership. */
@@ -193,7 +197,7 @@ final class MemberChanges {
                         "others",
                         String.join(",", members.stream().map(EtcdConfig::peerUrl).toList())),
                 Deadlines.MEMBERSHIP,
-                new Reason(Why.ABSENT, "as a learner"),
+                new Reason(Why.ABSENT, "joins as a learner"),
                 after,
                 Effect.NONE);
         work.service().draft(false, Downtime.NONE, List.of());
@@ -202,21 +206,23 @@ final class MemberChanges {
                 "member-promote",
                 Map.of(),
                 Deadlines.CATCH_UP,
-                new Reason(Why.NOT_READY, "catches up, then it gets its vote"),
+                new Reason(
+                        Why.NOT_READY,
+                        "the learner must catch up before it becomes a voting member"),
                 List.of(),
                 Effect.NONE);
         work.awaitServing();
         members.add(member);
         String joined = work.stepId("joined");
-        end(joined, new Joining(member), new Reason(Why.ORDER, "it serves"));
-        work.firstStartIsOver("it has joined", List.of(joined));
+        end(joined, new Joining(member), new Reason(Why.ORDER, "the new member is healthy"));
+        work.firstStartIsOver("the member has joined", List.of(joined));
     }
 
     private void begin(String what, Change change, List<String> after) {
         if (underWay.filter(change::equals).isPresent()) {
             return;
         }
-        var reason = new Reason(Why.ORDER, "one at a time");
+        var reason = new Reason(Why.ORDER, "etcd members change one at a time");
         add(stepId(change.member(), what), new MarkEtcdChanging(change), reason, after, "");
     }
 
@@ -276,6 +282,8 @@ final class MemberChanges {
                 .findFirst()
                 .flatMap(it -> Membership.hostOf(context, it))
                 .orElseThrow(() ->
-                        new IllegalStateException("no member is there to tell etcd of " + about));
+                        new IllegalStateException(
+                                "no etcd member is available to make the membership change for "
+                                        + about));
     }
 }

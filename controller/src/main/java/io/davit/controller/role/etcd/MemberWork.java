@@ -131,7 +131,7 @@ final class MemberWork {
                 "await",
                 List.of(ProbeCall.of("health")),
                 Deadlines.HEALTHY,
-                new Reason(Why.NOT_READY, "serves a linearizable read"),
+                new Reason(Why.NOT_READY, "the member must serve a linearizable read"),
                 List.of());
         return stepId("await");
     }

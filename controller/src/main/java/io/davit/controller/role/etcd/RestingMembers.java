@@ -65,7 +65,9 @@ final class RestingMembers {
                                         unit(host).orElseThrow().parameters(),
                                         List.of(),
                                         false),
-                                new Reason(Why.NOT_RUNNING, "etcd needs it until it has left"),
+                                new Reason(
+                                        Why.NOT_RUNNING,
+                                        "etcd needs this member until it has been removed"),
                                 Deadlines.SERVICE)
                         .on(host, MemberWork.ROLE)
                         .with(Effect.START));
@@ -73,7 +75,7 @@ final class RestingMembers {
                 "await",
                 List.of(ProbeCall.of("health")),
                 Deadlines.HEALTHY,
-                new Reason(Why.NOT_READY, "serves a linearizable read"),
+                new Reason(Why.NOT_READY, "the member must serve a linearizable read"),
                 List.of());
         return work.stepId("await");
     }

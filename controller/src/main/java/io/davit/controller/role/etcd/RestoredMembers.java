@@ -72,7 +72,9 @@ final class RestoredMembers {
                                                 snapshot.sha256(),
                                                 snapshot.sizeBytes(),
                                                 parameters(context, next, member, snapshot)),
-                                        new Reason(Why.ASKED, "as of " + snapshot.takenAt()),
+                                        new Reason(
+                                                Why.ASKED,
+                                                "snapshot taken at " + snapshot.takenAt()),
                                         Deadlines.SNAPSHOT)
                                 .on(host, MemberWork.ROLE));
             }

@@ -117,8 +117,9 @@ public final class LoadBalancerRole implements LoadBalancerPlanner {
                                     new Reason(
                                             Why.NOT_READY,
                                             holders.size() > 1
-                                                    ? "it is on " + String.join(" and ", holders)
-                                                    : "one of them takes it"),
+                                                    ? "the virtual IP is on "
+                                                            + String.join(" and ", holders)
+                                                    : "one load balancer must take the virtual IP"),
                                     Deadlines.VIRTUAL_IP)
                             .after(waits));
         }
@@ -129,8 +130,8 @@ public final class LoadBalancerRole implements LoadBalancerPlanner {
         return new Downtime(
                 context.here(Role.LOAD_BALANCER).stream().filter(it -> joined(context, it)).count()
                         == 1,
-                "the Kubernetes API is away while its only load balancer restarts",
-                "no other load balancer is here");
+                "the Kubernetes API is unavailable while the only load balancer restarts",
+                "no other load balancer is online");
     }
 
     private static boolean joined(PlanContext context, BoundHost host) {
@@ -194,7 +195,7 @@ public final class LoadBalancerRole implements LoadBalancerPlanner {
             work.controller(
                     "joined",
                     new MarkJoined(host.name(), host.id(), ROLE),
-                    new Reason(Why.ORDER, "came up once"),
+                    new Reason(Why.ORDER, "first successful start"),
                     List.of());
         }
         return Optional.of(work.stepId("await"));
@@ -262,18 +263,18 @@ public final class LoadBalancerRole implements LoadBalancerPlanner {
             BoundHost host, Optional<NetworkInterface> card, String virtualIp) {
         return Blocker.of(
                         card.map(i ->
-                                        "virtual IP %s is not in the network of %s, %s/%s"
+                                        "virtual IP %s is not in the subnet of interface %s (%s/%s)"
                                                 .formatted(
                                                         virtualIp,
                                                         i.name(),
                                                         i.address(),
                                                         i.prefix()))
-                                .orElse("no interface has the address " + host.address()),
+                                .orElse("no network interface has the address " + host.address()),
                         card.isPresent()
-                                ? "take a free address of that network, or leave virtualIp out and"
-                                        + " balance by endpoint.names"
-                                : "the virtual IP needs the address on the machine itself, not"
-                                        + " behind address translation")
+                                ? "choose an unused address in that subnet, or remove"
+                                      + " endpoint.virtualIp and balance by DNS with endpoint.names"
+                                : "use an address that is configured on the host itself; a virtual"
+                                        + " IP does not work behind NAT")
                 .at(host.name(), ROLE);
     }
 }

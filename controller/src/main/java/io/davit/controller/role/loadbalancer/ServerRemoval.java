@@ -113,7 +113,9 @@ final class ServerRemoval {
                         "await." + name,
                         List.of(new ProbeCall("lb-backend-up", Map.of("server", name))),
                         Deadlines.HEALTHY,
-                        new Reason(Why.NOT_READY, name + " behind this load balancer"),
+                        new Reason(
+                                Why.NOT_READY,
+                                name + " must pass this load balancer's health check"),
                         after);
             }
         }

@@ -83,7 +83,9 @@ final class HostReboot {
                 Step.of(
                                 id("host/may-reboot"),
                                 new ControllerWork.MayReboot(host.id(), context.allowDowntime()),
-                                new Reason(Why.ORDER, "others serve what it serves"),
+                                new Reason(
+                                        Why.ORDER,
+                                        "other hosts must be able to take over its roles"),
                                 Deadlines.CONTROLLER)
                         .about(host.name(), "host")
                         .after(before));
@@ -96,7 +98,9 @@ final class HostReboot {
                     Step.of(
                                     id("host/drained"),
                                     new AwaitTurn(clients.begin(draft.lastOf(host.name()))),
-                                    new Reason(Why.ORDER, "no new connections"),
+                                    new Reason(
+                                            Why.ORDER,
+                                            "the server must not receive new connections"),
                                     Deadlines.CONTROLLER)
                             .about(host.name(), "host"));
         }
@@ -132,7 +136,7 @@ final class HostReboot {
                 Step.of(
                                 id("host/await-boot"),
                                 new ControllerWork.AwaitBoot(host.id(), bootId, Deadlines.BOOT),
-                                new Reason(Why.NOT_READY, "it boots"),
+                                new Reason(Why.NOT_READY, "the host is rebooting"),
                                 Deadlines.BOOT)
                         .about(host.name(), "host"));
     }

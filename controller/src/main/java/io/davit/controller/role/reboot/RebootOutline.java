@@ -25,7 +25,8 @@ final class RebootOutline {
                 lines.add("%d. %s".formatted(lines.size() + 1, said(role, alike))));
         if (!hosts.isEmpty()) {
             lines.add(
-                    "each is well again before the next one, or the next batch of workers, boots");
+                    "each host or batch of workers must be healthy again before the next one"
+                            + " reboots");
         }
         if (hosts.stream().anyMatch(it -> it.spec().isNode())) {
             lines.add("each node is drained first" + NodeTurn.ruleForReboot(context));
@@ -35,13 +36,13 @@ final class RebootOutline {
 
     private static String said(Role role, List<BoundHost> hosts) {
         return switch (role) {
-            case ETCD -> "members of etcd, one after another: " + names(hosts);
-            case LOAD_BALANCER -> "load balancers, one after another: " + names(hosts);
-            case CONTROL_PLANE -> "servers, one after another: " + names(hosts);
+            case ETCD -> "etcd members, one at a time: " + names(hosts);
+            case LOAD_BALANCER -> "load balancers, one at a time: " + names(hosts);
+            case CONTROL_PLANE -> "servers, one at a time: " + names(hosts);
             case WORKER ->
                     hosts.size() == 1
                             ? "worker " + names(hosts)
-                            : "workers: %s alone; if it is well, %s"
+                            : "workers: %s first; if it is healthy, then %s"
                                     .formatted(
                                             hosts.getFirst().name(),
                                             names(hosts.subList(1, hosts.size())));

@@ -19,9 +19,9 @@ final class RebootRules {
         if (nodes && context.nodes().isEmpty()) {
             draft.block(
                     Blocker.of(
-                            "cannot drain nodes: no control-plane host answers",
-                            "repair the control plane first (davit status); if it is healthy, run"
-                                    + " davit agents upgrade"));
+                            "cannot drain nodes: no control-plane host responds",
+                            "repair the control plane first (see `davit status`); if it is healthy,"
+                                    + " run `davit agents upgrade`"));
         }
         for (Role role : Role.values()) {
             oneAtATime(context, hosts, role, draft);
@@ -34,9 +34,9 @@ final class RebootRules {
                         .ifPresent(why ->
                                 draft.block(
                                         Blocker.of(
-                                                        "cannot reboot it: " + why,
-                                                        "accept it with --allow-downtime, or leave"
-                                                                + " this host out")
+                                                        "cannot reboot the host: " + why,
+                                                        "accept the downtime with --allow-downtime,"
+                                                                + " or omit this host")
                                                 .at(host.name(), role.text())));
             }
         }
@@ -54,7 +54,7 @@ final class RebootRules {
                 && context.hosts(front).size() > 1
                 && !names.isEmpty()) {
             draft.warn(
-                    "clients that come to %s by endpoint.names fail while it boots, unless they try another address or your own load balancer does"
+                    "clients that connect to %s through endpoint.names fail during the reboot, unless they or your own load balancer try another address"
                             .formatted(String.join(", ", names)));
         }
     }
@@ -67,22 +67,22 @@ final class RebootRules {
             return;
         }
         for (BoundHost down : context.hosts(role).stream().filter(up.negate()).toList()) {
-            String rule = ", and no other %s host boots meanwhile".formatted(role.text());
+            String rule = ", so no other %s host can be rebooted".formatted(role.text());
             if (role == Role.WORKER) {
                 draft.warn(
-                        "%s %s: if that is since its reboot, others may follow it"
+                        "%s %s; if a reboot caused this, other workers may fail in the same way"
                                 .formatted(
-                                        down.name(), down.here() ? "does not serve" : "is away"));
+                                        down.name(), down.here() ? "is unhealthy" : "is offline"));
             } else if (down.here()) {
                 draft.block(
                         Blocker.of(
-                                        "it does not serve" + rule,
-                                        "davit why %s tells more; apply first, and it is started; or reboot it alone"
+                                        "the host is unhealthy" + rule,
+                                        "run `davit why %s` for details; apply first to start its services, or reboot only this host"
                                                 .formatted(down.name()))
                                 .at(down.name(), role.text()));
             } else {
                 draft.away(down.name());
-                draft.block(down.missed(role, "it is away" + rule));
+                draft.block(down.missed(role, "the host is offline" + rule));
             }
         }
     }
@@ -93,11 +93,13 @@ final class RebootRules {
         return switch (role) {
             case ETCD ->
                     context.hosts(role).size() < 3
-                            ? Optional.of("etcd has no quorum without it, and the API is away")
+                            ? Optional.of(
+                                    "etcd would lose its quorum, and the Kubernetes API would be"
+                                            + " unavailable")
                             : Optional.empty();
             case LOAD_BALANCER, CONTROL_PLANE ->
                     others == 0
-                            ? Optional.of("no other %s host is here".formatted(role.text()))
+                            ? Optional.of("no other %s host is online".formatted(role.text()))
                             : Optional.empty();
             case WORKER -> Optional.empty();
         };

@@ -49,7 +49,9 @@ public final class Reboots implements RolePlanner {
             if (!host.get().here() && boot.getValue().isEmpty()) {
                 draft.away(boot.getKey());
                 draft.block(
-                        Blocker.of("cannot reboot it: it is away", "bring it back, or leave it out")
+                        Blocker.of(
+                                        "cannot reboot the host: it is offline",
+                                        "bring the host back online, or omit it")
                                 .at(boot.getKey()));
             } else if (reboot.isOwed()) {
                 owed.add(reboot);
@@ -66,8 +68,8 @@ public final class Reboots implements RolePlanner {
 
     private static Blocker unknown(PlanContext context) {
         return Blocker.of(
-                "cluster %s has no host of this name".formatted(context.spec().name()),
-                "davit status lists its hosts");
+                "cluster %s has no host with this name".formatted(context.spec().name()),
+                "run `davit status` to list the cluster's hosts");
     }
 
     /** Of two servers that are drained at once nobody might be left. */

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** That everything is well again which a host runs, once it has booted. */
 final class Recovery {
 
-    private static final Reason BOOTED = new Reason(Why.NOT_READY, "it has booted");
+    private static final Reason BOOTED = new Reason(Why.NOT_READY, "the host has just rebooted");
 
     private final PlanContext context;
     private final PlanBuilder draft;
@@ -108,7 +108,11 @@ final class Recovery {
 
     private void askServers(String what, ProbeCall probe) {
         var servers =
-                Observers.of(context, draft, Role.CONTROL_PLANE, "whether its node gets ready");
+                Observers.of(
+                        context,
+                        draft,
+                        Role.CONTROL_PLANE,
+                        "whether the rebooted node becomes Ready");
         work(Role.WORKER)
                 .controller(
                         what,

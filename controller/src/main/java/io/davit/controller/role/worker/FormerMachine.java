@@ -44,7 +44,7 @@ final class FormerMachine {
                                 new RunAction(
                                         "node-forget-password",
                                         Map.of("name", host.name(), "uid", "")),
-                                new Reason(Why.REPLACED, "its password"),
+                                new Reason(Why.REPLACED, "node password"),
                                 Deadlines.ACTION)
                         .on(host.name(), server.get().id(), Role.CONTROL_PLANE.text())
                         .after(after));

@@ -155,7 +155,7 @@ public final class WorkerRole implements RolePlanner {
             work.controller(
                     "turn",
                     new AwaitTurn(before),
-                    new Reason(Why.ORDER, "at most " + BATCH + " join at a time"),
+                    new Reason(Why.ORDER, "at most " + BATCH + " workers join at a time"),
                     List.of());
         }
         if (service.change() == Change.RESTART
@@ -202,7 +202,7 @@ public final class WorkerRole implements RolePlanner {
             work.controller(
                     "joined",
                     new MarkJoined(host.name(), host.id(), ROLE),
-                    new Reason(Why.ORDER, "came up once"),
+                    new Reason(Why.ORDER, "first successful start"),
                     List.of());
         }
     }
@@ -245,7 +245,7 @@ public final class WorkerRole implements RolePlanner {
                                 "endpoint",
                                 Map.of("address", endpoint.host(), "port", "" + endpoint.port()))),
                 Deadlines.HEALTHY,
-                new Reason(Why.NOT_READY, "reaches " + endpoint.url()),
+                new Reason(Why.NOT_READY, "the host must be able to reach " + endpoint.url()),
                 after);
     }
 
@@ -256,7 +256,10 @@ public final class WorkerRole implements RolePlanner {
                 what,
                 new AwaitProbe(
                         Observers.of(
-                                context, draft, Role.CONTROL_PLANE, "whether new nodes get ready"),
+                                context,
+                                draft,
+                                Role.CONTROL_PLANE,
+                                "whether new nodes become Ready"),
                         "control-plane",
                         probe,
                         Deadlines.NODE_READY),

@@ -94,8 +94,8 @@ final class RebootsTest {
 
         assertThat(rebooting(plan)).containsExactly("e2", "e3", "e1", "s1", "s2", "s3", "w1", "w2");
         assertThat(plan.outline())
-                .contains("1. members of etcd, one after another: e2, e3, e1")
-                .contains("3. workers: w1 alone; if it is well, w2");
+                .contains("1. etcd members, one at a time: e2, e3, e1")
+                .contains("3. workers: w1 first; if it is healthy, then w2");
         assertThat(plan.steps())
                 .extracting(Step::id)
                 .containsSubsequence(
@@ -152,8 +152,8 @@ final class RebootsTest {
         assertThat(bench.plan().blockers())
                 .extracting(it -> it.host() + ": " + it.cause() + "; " + it.remedy())
                 .containsExactly(
-                        "s1: cannot reboot it: no other control-plane host is here; accept it with"
-                                + " --allow-downtime, or leave this host out");
+                        "s1: cannot reboot the host: no other control-plane host is online; accept"
+                                + " the downtime with --allow-downtime, or omit this host");
         ask(bench, List.of("e1", "w1"));
         assertThat(bench.plan().blockers()).isEmpty();
         ask(bench, names(bench));
@@ -186,8 +186,8 @@ final class RebootsTest {
         assertThat(bench.plan().blockers())
                 .extracting(it -> it.host() + ": " + it.cause())
                 .containsExactly(
-                        "w2: cannot reboot it: it is away",
-                        "w9: cluster ha has no host of this name");
+                        "w2: cannot reboot the host: it is offline",
+                        "w9: cluster ha has no host with this name");
     }
 
     @Test
@@ -211,9 +211,9 @@ final class RebootsTest {
                         Specs.HA.replace("virtualIp: 198.18.0.100", "names: [api.example.test]"));
 
         assertThat(asked(named).plan().warnings())
-                .anyMatch(it -> it.contains("clients that come to e1, e2"));
+                .anyMatch(it -> it.contains("clients that connect to e1, e2"));
         assertThat(asked(Specs.ha()).plan().warnings())
-                .noneMatch(it -> it.contains("clients that come"));
+                .noneMatch(it -> it.contains("clients that connect"));
     }
 
     @Test
@@ -222,7 +222,7 @@ final class RebootsTest {
         bench.fleet.kill(bench.id("w1"), "worker", "k3s-agent");
         ask(bench, List.of("w2"));
 
-        assertThat(bench.plan().warnings()).anyMatch(it -> it.startsWith("w1 does not serve"));
+        assertThat(bench.plan().warnings()).anyMatch(it -> it.startsWith("w1 is unhealthy"));
     }
 
     /** It is called Ready all through a quick boot. */
