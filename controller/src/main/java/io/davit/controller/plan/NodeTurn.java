@@ -1,5 +1,6 @@
 package io.davit.controller.plan;
 
+import io.davit.controller.observe.NodeState;
 import io.davit.controller.plan.ControllerWork.AwaitTurn;
 import io.davit.controller.plan.Reason.Why;
 import io.davit.controller.spec.DrainSettings;
@@ -88,11 +89,12 @@ public final class NodeTurn {
     private void drain(Optional<DrainSettings> settings, Reason reason, List<String> after) {
         var server = drainer();
         var node = context.node(host.name());
-        if (server.isEmpty() || node.isEmpty()) {
+        // Without a node list the node may exist. The agent does nothing if it does not.
+        if (server.isEmpty() || (node.isEmpty() && context.nodes().isPresent())) {
             return;
         }
         // our own once more: a controller that has died may have sent its end
-        if (!node.get().unschedulable() || context.isCordonedByUs(host)) {
+        if (node.filter(NodeState::unschedulable).isEmpty() || context.isCordonedByUs(host)) {
             draft.add(action(server.get(), "cordon", ours(), reason).after(after));
         }
         boolean force = context.approval().forceDrain();

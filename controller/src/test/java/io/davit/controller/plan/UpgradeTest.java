@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.controller.Bench;
 import io.davit.controller.Specs;
+import io.davit.controller.observe.ObservedCluster;
 import io.davit.controller.plan.AgentWork.EnsureArtifact;
 import io.davit.controller.plan.AgentWork.FetchArtifact;
 import io.davit.controller.preflight.Preflight;
@@ -343,6 +344,45 @@ class UpgradeTest {
     window: {start: "01:00", end: "05:00", timeZone: UTC}
     checks: [{kind: Deployment, namespace: shop, name: web}]
 """;
+
+    @Test
+    void workersAreDrainedAlsoIfNoServerListedTheNodesWhenThePlanWasMade() {
+        var bench = built(OLD, "3.6.14");
+        write(bench, file(NEW, "3.6.14") + CAREFUL);
+        var first = bench.plan();
+        bench.approve(first);
+        bench.run(first, ids(first).indexOf("w3/node/cordon"));
+        var input = bench.input();
+        var seen = input.observed();
+        var withoutNodes =
+                new ObservedCluster(
+                        seen.hosts(),
+                        Optional.empty(),
+                        false,
+                        seen.etcd(),
+                        seen.takenAddresses(),
+                        seen.lackingWorkloads());
+
+        var plan =
+                bench.planner.plan(
+                        new PlanInput(
+                                input.spec(),
+                                input.bindings(),
+                                input.record(),
+                                withoutNodes,
+                                input.catalog(),
+                                input.material(),
+                                input.now(),
+                                input.approval()));
+
+        assertThat(plan.blockers()).isEmpty();
+        assertThat(ids(plan))
+                .containsSubsequence(
+                        "w1/node/cordon",
+                        "w1/node/evict",
+                        "w1/worker/service.k3s-agent",
+                        "w1/node/uncordon");
+    }
 
     @Test
     void eachTurnIsCheckedOnceWhenTheOneBeforeTakesPodsAgain() {
