@@ -63,6 +63,18 @@ public final class SpecText {
                                                         path,
                                                         written,
                                                         version.toString()))));
+        read.places()
+                .text("k3s.channel")
+                .ifPresent(channel -> {
+                    Change value =
+                            change(text, read, "k3s.channel", channel, versions.k3s().toString());
+                    changes.add(value);
+                    changes.add(
+                            new Change(
+                                    text.lastIndexOf("channel", value.from()),
+                                    "channel",
+                                    "version"));
+                });
         // the later one first, so that the place of the other stays
         changes.sort(Comparator.comparingInt(Change::from).reversed());
         String next = text;

@@ -52,6 +52,22 @@ class SpecTextTest {
     }
 
     @Test
+    void aChannelIsReplacedByTheVersion() {
+        String spec = SPEC.replace("version: v1.34.1+k3s1", "channel: stable");
+        var read =
+                new SpecReader(K3sKeys.standard())
+                        .read(spec.getBytes(StandardCharsets.UTF_8), new OfflineVersions());
+
+        byte[] changed =
+                SpecText.withVersions(
+                        spec.getBytes(StandardCharsets.UTF_8),
+                        read,
+                        ValidSpec.versions(read(SPEC).spec().orElseThrow().cluster()));
+
+        assertThat(new String(changed, StandardCharsets.UTF_8)).isEqualTo(SPEC);
+    }
+
+    @Test
     void aVersionIsReplacedHoweverItIsSpelled() {
         String spec = SPEC.replace("v1.34.1+k3s1", "1.34.1").replace("3.5.16", "v3.5.16");
         String wanted = SPEC.replace("v1.34.1+k3s1", "v1.33.5+k3s1").replace("3.5.16", "3.5.21");
