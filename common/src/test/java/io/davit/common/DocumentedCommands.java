@@ -44,7 +44,7 @@ public final class DocumentedCommands {
 
         /** Whether it says how a command is formed, and is not one to type. */
         public boolean synopsis() {
-            return text.contains("[-h");
+            return text.matches(".*\\[-[a-z]*h.*");
         }
 
         /** What davit is given, once for each davit command that leaves nothing open. */

@@ -83,7 +83,7 @@ class MannersTest {
         assertThat(run("simulate", "-f", file, "--lose", "e1,e2")).isEqualTo(ExitCode.FAILED);
         assertThat(out.toString())
                 .contains("PART      WITHOUT e1,e2")
-                .contains("etcd      stops          1 of 3 members, 2 are needed")
+                .contains("etcd      stops          1 of 3 members, 2 required")
                 .contains("workers   works          2 of 2");
         assertThat(run("simulate", "-f", file, "--lose", "e1", "-o", "json")).isZero();
         assertThat(out.toString()).contains("\"serves\": true");
@@ -145,7 +145,7 @@ class MannersTest {
         assertThat(out.toString())
                 .contains("cluster.yaml:11:5  network.cnni: unknown key \"cnni\"")
                 .contains("did you mean \"worker\"?")
-                .contains("→ known here: cni");
+                .contains("→ valid keys: cni");
         assertThat(run("spec", "validate", "-o", "json", "-f", file.toString())).isEqualTo(3);
         assertThat(out.toString()).contains("\"code\": \"unknown-role\"", "\"line\": 11");
         assertThat(run("spec", "validate", "-f", folder + "/none")).isEqualTo(ExitCode.USAGE);

@@ -41,9 +41,7 @@ final class DocumentationStory {
                             "a needrestart setting, not a command"),
                     Map.entry("davit status prod --watch", "goes on until Ctrl-C"),
                     Map.entry("davit logs s1 k3s -f", "runs until Ctrl-C"),
-                    Map.entry(
-                            "davit spec draft --name prod --virtual-ip 192.0.2.100 > cluster.yaml",
-                            "needs unassigned hosts: SmallClusterIT"),
+                    Map.entry("davit events --watch", "runs until Ctrl-C"),
                     Map.entry("kubectl get nodes", "./quickstart runs it"),
                     Map.entry("kubectl run hello --image=nginx", "the lab has no image registry"),
                     Map.entry("kubectl get pod hello --watch", "runs until Ctrl-C"),
@@ -257,7 +255,7 @@ final class DocumentationStory {
         type("davit ca back");
         type("davit ca finish");
         type("davit hosts readmit");
-        type("davit hosts readmit --for 12h");
+        type("davit hosts readmit --ttl 12h");
         means("davit credential", () -> "DAVIT_CREDENTIAL=/root/bob davit credential");
         type("davit credential request > bob.request");
         type("davit operators add bob --access maintainer --request bob.request > bob.crt");
@@ -315,7 +313,8 @@ final class DocumentationStory {
         meanwhile(() -> lab.tool("lab/stage", "registered", "5").ok());
         type("davit hosts");
         type("davit hosts list");
-        type("davit hosts -o json");
+        type("davit spec draft > cluster.yaml");
+        type("davit spec draft --name prod --virtual-ip 192.0.2.100 > cluster.yaml");
         meanwhile(() -> {
             lab.sh(CONTROLLER, "davit token create --uses 2 > /root/token").ok();
             giveToken("p1", "/root/token");
@@ -349,8 +348,11 @@ final class DocumentationStory {
         type("davit artifacts fetch --k3s v1.34.1+k3s1");
         type("davit plan -f cluster.yaml", 2);
         type("davit plan -f cluster.yaml -o json | jq .plan.steps", 2);
+        type("davit plan -f cluster.yaml --verbose", 2);
+        type("davit apply -f cluster.yaml --dry-run", 2);
         type("davit apply -f cluster.yaml --detach");
         type("davit operations watch");
+        type("davit apply -f cluster.yaml -y --timeout 20m");
         type("davit apply -f cluster.yaml");
         type("davit plan -f cluster.yaml");
     }
@@ -359,10 +361,11 @@ final class DocumentationStory {
         means("kubeconfig small", () -> "kubeconfig prod");
         type("davit kubeconfig small --merge --use");
         type("davit kubeconfig prod --merge --use");
-        type("davit kubeconfig prod -f ~/.kube/prod");
-        type("davit kubeconfig prod --life 1d --merge ~/.kube/team");
+        type("davit kubeconfig prod --out ~/.kube/prod");
+        type("davit kubeconfig prod --ttl 1d --merge ~/.kube/team");
         type("davit kubeconfig prod --life 30d -f prod.kubeconfig");
         type("davit kubeconfig prod --user eve --group developers --life 12h -f eve.kubeconfig");
+        type("davit kubeconfig prod --user eve --group developers --ttl 12h --out eve.kubeconfig");
         type("davit ca rotate");
         type("davit ca finish --yes");
         means("prod/e2", () -> "prod/e1");
@@ -381,6 +384,25 @@ final class DocumentationStory {
         type("davit logs prod/worker-3");
         type("davit logs e1 etcd --since 10m");
         type("davit support-bundle");
+        means("logs w1", () -> "logs worker-3");
+        type("davit logs w1");
+        type("davit logs prod/e2 etcd --since 10m");
+        means("--host w1 --host s2", () -> "--host worker-3 --host s1");
+        type("davit support-bundle prod --host w1 --host s2 --to prod.tar.gz");
+        type("davit hosts --cluster prod -o wide");
+        type("davit spec show prod > cluster.yaml");
+        meanwhile(() ->
+                lab.sh(CONTROLLER, "davit admin new sam --out /root/staging-credential").ok());
+        type("davit context add staging --credential ~/staging-credential");
+        type("davit context use staging");
+        type("davit context list");
+        type("davit status --context default");
+        type("davit context");
+        type("davit context current");
+        type("davit context current -o wide");
+        meanwhile(() -> ask("davit context use default"));
+        type("davit context add prod");
+        type("davit context remove staging");
         type("davit spec show prod > cluster-accepted.yaml");
         type("davit events --since 2h");
         type("davit events --cluster prod --since 7d");

@@ -49,7 +49,7 @@ public final class PlanText {
     }
 
     /** Returns the lines that state the downtime and the data loss. */
-    public static String impact(Plan plan) {
+    private static String impact(Plan plan) {
         return PlanImpact.of(plan);
     }
 

@@ -18,7 +18,7 @@ import java.util.Optional;
 /** The audit trail, for admins. */
 public final class AuditService extends AuditGrpc.AuditImplBase {
 
-    private static final int MOST = 1_000;
+    private static final int MOST = ListLimits.AUDIT_ROWS;
 
     private final AuditTrail trail;
     private final AuditKeeper keeper;

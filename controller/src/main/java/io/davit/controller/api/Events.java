@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
  */
 final class Events {
 
-    private static final int MOST = 1_000;
+    private static final int MOST = ListLimits.EVENTS;
     private static final String OPERATORS = "davit.operator.v1.";
 
     /** What viewers may read about anyway. */

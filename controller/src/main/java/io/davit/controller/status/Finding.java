@@ -400,7 +400,6 @@ public sealed interface Finding {
         @Override
         public String remedy() {
             return machine.request()
-                    + machine.request()
                     + "; until then, Davit does not replace this host automatically again"
                     + " (docs/hosts.md#spares)";
         }

@@ -41,7 +41,7 @@ class ControllerDoctorTest {
         assertThat(diagnosis.findings()).allMatch(finding -> finding.level() == Level.OK);
         assertThat(diagnosis.exitCode()).isZero();
         assertThat(diagnosis.text())
-                .contains("not created yet; next: davit init --name ctl", "all is well")
+                .contains("not created yet; next: davit init --name ctl", "all checks passed")
                 .contains("port 7443", "port 7446", "available for operators");
     }
 

@@ -16,7 +16,7 @@ final class MetricsTable {
     }
 
     private static String table(List<Metric> metrics) {
-        var text = new StringBuilder("| metric | labels | says |\n|---|---|---|\n");
+        var text = new StringBuilder("| Metric | Labels | Description |\n|---|---|---|\n");
         for (Metric metric : metrics) {
             text.append(
                     "| `%s` | %s | %s |%n".formatted(metric.name(), labels(metric), metric.help()));

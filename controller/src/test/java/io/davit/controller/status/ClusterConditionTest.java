@@ -217,9 +217,11 @@ class ClusterConditionTest {
                 .singleElement()
                 .satisfies(it -> {
                     assertThat(it.host()).isEqualTo("w2");
-                    assertThat(it.text())
-                            .startsWith("a spare machine at 198.18.0.50 has had the place of w2");
-                    assertThat(it.remedy()).startsWith("write address: 198.18.0.50 into");
+                    assertThat(it.text()).startsWith("the spare machine 198.18.0.50 replaced w2");
+                    assertThat(it.remedy())
+                            .startsWith(
+                                    "set address: 198.18.0.50 for host w2 in your spec, instead of"
+                                            + " 198.18.0.16; until then");
                 });
         assertThat(condition.health()).isEqualTo(Health.HEALTHY);
     }

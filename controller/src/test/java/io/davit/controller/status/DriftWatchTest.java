@@ -72,7 +72,7 @@ class DriftWatchTest {
         assertThat(drift.hosts().get("w1"))
                 .first()
                 .asString()
-                .contains("worker.config: differs from what is wanted: content");
+                .contains("worker.config: differs from the spec: content");
         assertThat(drift.hosts().get("w2")).isEmpty();
         assertThat(bench.fleet().applied()).as("nothing is done about it").hasSize(done);
         assertThat(told())
@@ -96,7 +96,7 @@ class DriftWatchTest {
                                 Obstacle.Kind.NOT_OURS,
                                 "/etc/default/k3s-agent",
                                 "/etc/default/k3s-agent sets K3S_URL",
-                                "take that line out"));
+                                "remove that line"));
 
         assertThat(seen().hosts().get("w1")).as("it may be meant").isEmpty();
         assertThat(seen().additions())
@@ -104,7 +104,7 @@ class DriftWatchTest {
         var plan = bench.planned(Specs.SMALL).plan();
         assertThat(plan.converged()).isTrue();
         assertThat(plan.warnings())
-                .containsExactly("w1: /etc/default/k3s-agent sets K3S_URL: take that line out");
+                .containsExactly("w1: /etc/default/k3s-agent sets K3S_URL; remove that line");
     }
 
     @Test

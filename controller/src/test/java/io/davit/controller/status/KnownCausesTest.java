@@ -196,7 +196,7 @@ class KnownCausesTest {
                                 "exit code 1",
                                 List.of("401 Unauthorized", "NOSPACE", "nothing special")))
                 .hasValueSatisfying(it -> assertThat(it.cause()).contains("quota"));
-        assertThat(known.of("something new", List.of("all is well"))).isEmpty();
+        assertThat(known.of("something new", List.of("all checks passed"))).isEmpty();
     }
 
     @Test

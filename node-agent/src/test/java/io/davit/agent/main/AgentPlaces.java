@@ -17,18 +17,21 @@ public final class AgentPlaces {
         places.put(CommandLine.DEFAULT_CONFIG.toString(), "configuration");
         places.put(
                 CommandLine.DEFAULT_CONFIG + ".d/*.conf",
-                "more of it, in the order of the names; a key in a later file replaces the one"
-                        + " before");
+                "additional configuration, read in name order; a later file overrides an earlier"
+                        + " one");
         places.put(
                 CREDENTIALS + "davit-controller",
-                "the systemd credential `davit-controller`: the controller's host, where no file"
-                        + " names it");
+                "the systemd credential `davit-controller`: the controller's address, if no file"
+                        + " sets it");
         places.put(AgentConfig.DEFAULT_TOKEN_FILE, "the join token, until the host is enrolled");
         places.put(
                 CREDENTIALS + "davit-token",
-                "the systemd credential `davit-token`: a join token, where that file is not there");
-        places.put(CommandLine.DEFAULT_STATE + "/", "identity, journal, ledger");
-        places.put("/opt/davit/artifacts/", "what was fetched, by SHA-256");
+                "the systemd credential `davit-token`: a join token, if that file does not exist");
+        places.put(
+                CommandLine.DEFAULT_STATE + "/",
+                "the host's key and certificate, the journal of steps, and the list of installed"
+                        + " files");
+        places.put("/opt/davit/artifacts/", "downloaded files, named by SHA-256");
         return places;
     }
 }

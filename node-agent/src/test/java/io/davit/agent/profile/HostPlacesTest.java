@@ -19,7 +19,7 @@ final class HostPlacesTest {
 
     @Test
     void theReferenceHasWhatEveryProfileBrings() throws IOException {
-        page.append("### Of the agent itself\n\n| path | what |\n|---|---|\n");
+        page.append("### The agent\n\n| Path | Contents |\n|---|---|\n");
         AgentPlaces.all()
                 .forEach((path, what) -> page.append("| `%s` | %s |\n".formatted(path, what)));
         Catalogue.compiledIn().profiles().stream()
@@ -44,10 +44,10 @@ final class HostPlacesTest {
                         .map(port -> port.number() + (port.loopback() ? " (loopback)" : ""))
                         .toList());
         list("Units", profile.units().stream().map(Unit::serviceName).toList());
-        list("Packages of the OS", profile.packages().stream().map(OsPackage::name).toList());
+        list("OS packages", profile.packages().stream().map(OsPackage::name).toList());
         list("Users", profile.users().stream().map(SystemUser::name).toList());
         list("Kernel modules", profile.modules());
-        page.append("\n| path | what | mode, owner |\n|---|---|---|\n");
+        page.append("\n| Path | Name or purpose | Mode and owner |\n|---|---|---|\n");
         for (Directory directory : profile.directories()) {
             row(
                     directory.path() + "/",
@@ -76,7 +76,7 @@ final class HostPlacesTest {
                     .ifPresent(unseen ->
                             row(
                                     unseen.file(),
-                                    "what " + unit.name() + " is told at a reload",
+                                    "state that " + unit.name() + " reads at a reload",
                                     0644,
                                     "root:root"));
         }
