@@ -62,7 +62,7 @@ class OneHostIT {
     void aPlanWithoutAVersionShowsTheNewestStable() throws Exception {
         var plan = cluster.plan(spec());
         assertThat(plan.exitCode()).as(plan.toString()).isEqualTo(2);
-        assertThat(plan.out()).contains("k3s " + version + " (newest stable on ");
+        assertThat(plan.out()).contains("K3s " + version + " (newest stable on ");
     }
 
     @Test
@@ -74,7 +74,7 @@ class OneHostIT {
                 .contains("from the list of releases http://198.18.0.1:8080/repos/");
         assertThat(cluster.davit("artifacts").ok())
                 .as("planning fetches nothing")
-                .contains("none yet");
+                .contains("no artifacts are cached yet");
     }
 
     @Test
@@ -104,7 +104,7 @@ class OneHostIT {
         assertThat(apply.out())
                 .contains("WaitingForCNI: ")
                 .contains("  → davit kubeconfig one --merge --use")
-                .contains("  → install a CNI for the pods of 198.19.0.0/17");
+                .contains("  → install a CNI plugin for the Pod network 198.19.0.0/17");
         assertThat(
                         cluster.kubectl(
                                         "get",
@@ -205,7 +205,7 @@ class OneHostIT {
         assertThat(merged.ok())
                 .contains("context one is in /root/.kube/config")
                 .contains("the current context is still other")
-                .contains("tried: " + ENDPOINT + " answers, " + version);
+                .contains("tested: " + ENDPOINT + " responds, version " + version);
         assertThat(merged.err()).isEmpty();
         assertThat(cluster.lab.sh("ctl", "cat /root/.kube/config").ok())
                 .contains("https://192.0.2.1:6443", "other-token", "current-context: other")

@@ -67,7 +67,7 @@ class OneMemberIT {
 
         var plan = cluster.plan(spec(), "--allow-downtime");
         assertThat(plan.exitCode()).as(plan.toString()).isEqualTo(2);
-        assertThat(plan.out()).contains("-snapshot-count: 4242").contains("! etcd: restart etcd");
+        assertThat(plan.out()).contains("-snapshot-count: 4242").contains("! restart etcd");
 
         var refused = cluster.apply(spec());
         assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(3);

@@ -117,7 +117,7 @@ class PoolIT {
         String other = cluster.ready(LABEL).getLast();
         var unasked = cluster.davit("hosts", "remove", name);
         assertThat(unasked.exitCode()).isEqualTo(3);
-        assertThat(unasked.toString()).contains("nobody has approved", name);
+        assertThat(unasked.toString()).contains("approval is required", name);
         long start = System.nanoTime();
         var removed = cluster.davit("hosts", "remove", name, "--yes");
         assertThat(removed.exitCode()).as(removed.toString()).isZero();

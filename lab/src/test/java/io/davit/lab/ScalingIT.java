@@ -228,7 +228,7 @@ class ScalingIT {
         var refused = cluster.apply(withoutWorker1(), "--yes");
         assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(3);
         assertThat(refused.toString())
-                .contains("nobody would start default/alone anew")
+                .contains("no controller to re-create them: default/alone")
                 .contains("--force-drain");
         assertThat(pods()).as("not one was evicted").isEqualTo(before);
         assertThat(cordonedBy()).isEqualTo("nobody");
@@ -252,7 +252,7 @@ class ScalingIT {
     void aDrainThatABudgetHoldsEndsWhenItIsCancelledAndTheCordonIsTakenBack() throws Exception {
         cluster.kubectl("delete", "pod", "alone").ok();
         assertThat(cluster.plan(withoutWorker1()).toString())
-                .contains("PodDisruptionBudget default/held wants 1 of 1 Pods");
+                .contains("PodDisruptionBudget default/held requires 1 of 1 Pods");
         var before = pods();
         var apply = new FutureTask<>(() -> cluster.apply(withoutWorker1(), "--yes"));
         Thread.ofVirtual().start(apply);
@@ -284,7 +284,7 @@ class ScalingIT {
                 .until(() ->
                         cluster.davit("why", "ha")
                                 .out()
-                                .contains("held by PodDisruptionBudget held"));
+                                .contains("blocked by PodDisruptionBudget held"));
     }
 
     private String running() {
@@ -387,7 +387,7 @@ class ScalingIT {
 
         cluster.kubectl("label", "--overwrite", "node", "worker-10", "disk=hdd").ok();
         assertThat(cluster.davit("plan", "-f", plain.toString()).out())
-                .contains("do node-label")
+                .contains("set the labels and taints of node worker-10")
                 .contains("labels: disk=ssd; taints: gpu=yes:NoSchedule");
         assertThat(cluster.apply(plain).exitCode()).isZero();
         assertThat(node("worker-10").path("metadata").path("labels").path("disk").asString())
@@ -430,7 +430,10 @@ class ScalingIT {
         var blocked = cluster.apply(spec);
         assertThat(blocked.exitCode()).as(blocked.toString()).isEqualTo(3);
         assertThat(blocked.toString())
-                .contains("enrolled from " + HOSTS.address("worker-2") + " and waits for approval")
+                .contains(
+                        "enrolled from "
+                                + HOSTS.address("worker-2")
+                                + " and is waiting for approval")
                 .contains("davit hosts approve ");
         assertThat(lab.sh("worker-2", "ls /etc/rancher /usr/local/bin/k3s").exitCode()).isNotZero();
 
@@ -454,20 +457,20 @@ class ScalingIT {
                                 + " && systemctl start davit-agent")
                 .ok();
         assertThat(hostId("worker-2")).isEqualTo(old);
-        lab.await("ctl", "davit hosts | grep " + id.substring(0, 8) + " | grep -q away");
+        lab.await("ctl", "davit hosts | grep " + id.substring(0, 8) + " | grep -q offline");
         lab.await("ctl", "davit hosts | grep " + old.substring(0, 8) + " | grep -q connected");
         var thief = cluster.apply(spec);
         assertThat(thief.exitCode()).as(thief.toString()).isEqualTo(3);
         assertThat(thief.toString())
-                .contains("address taken: agent " + old + " connects from ")
-                .contains("but worker-2 is bound to " + id);
+                .contains("address conflict: agent " + old + " connects from ")
+                .contains("but worker-2 is already bound to machine " + id);
 
         lab.sh(
                         "worker-2",
                         "systemctl stop davit-agent && rm -r %1$s && mv /root/mine %1$s && systemctl start davit-agent"
                                 .formatted(IDENTITY))
                 .ok();
-        lab.await("ctl", "davit hosts | grep " + id.substring(0, 8) + " | grep -qv away");
+        lab.await("ctl", "davit hosts | grep " + id.substring(0, 8) + " | grep -qv offline");
         assertThat(cluster.outside.life("worker-2", "k3s-agent")).isEqualTo(life);
         scaled.nothingToDo(spec);
     }

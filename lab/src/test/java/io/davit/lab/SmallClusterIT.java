@@ -50,7 +50,7 @@ class SmallClusterIT {
         var before = Example.SMALL.hosts().stream().map(cluster.outside::print).toList();
         var plan = cluster.plan(cluster.spec());
         assertThat(plan.exitCode()).as(plan.toString()).isEqualTo(2);
-        assertThat(plan.out()).contains("New bindings").contains("etcd");
+        assertThat(plan.out()).contains("New hosts").contains("etcd");
         for (int i = 0; i < Example.SMALL.hosts().size(); i++) {
             String host = Example.SMALL.hosts().get(i);
             assertThat(Outside.difference(before.get(i), cluster.outside.print(host)))
@@ -268,9 +268,11 @@ class SmallClusterIT {
         cluster.lab.sh("e2", "echo 'snapshot-count: 4242' >> /etc/etcd/etcd.yaml").ok();
         var plan = cluster.plan(cluster.spec());
         assertThat(plan.exitCode()).as(plan.toString()).isEqualTo(2);
-        assertThat(plan.out()).contains("-snapshot-count: 4242").contains("etcd.config");
+        assertThat(plan.out())
+                .contains("-snapshot-count: 4242")
+                .contains("write /etc/etcd/etcd.yaml");
         assertThat(plan.out().lines().filter(line -> line.startsWith("  ")))
-                .noneMatch(line -> line.contains("! etcd: restart"));
+                .noneMatch(line -> line.contains("! restart etcd"));
         var apply = cluster.apply(cluster.spec());
         assertThat(apply.exitCode()).as(apply.toString()).isZero();
         assertThat(cluster.lab.sh("e2", "cat /etc/etcd/etcd.yaml").ok()).doesNotContain("4242");
