@@ -131,10 +131,10 @@ class RebootIT {
         var asked = cluster.davit("hosts", "reboot", "--needed");
         assertThat(asked.exitCode()).as(asked.toString()).isEqualTo(3);
         assertThat(asked.toString())
-                .contains("members of etcd, one after another: ")
-                .contains("servers, one after another: s1, s2, s3")
-                .contains("workers: w1 alone; if it is well, w2, w3, w4")
-                .contains("say --yes");
+                .contains("etcd members, one at a time: ")
+                .contains("servers, one at a time: s1, s2, s3")
+                .contains("workers: w1 first; if it is healthy, then w2, w3, w4")
+                .contains("run the command again with --yes");
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> cluster.davit("status", "ha").out().contains("need a reboot"));
         assertThat(boots()).isEqualTo(before);
@@ -159,7 +159,9 @@ class RebootIT {
         var some = List.of("e3", "s2", "w4");
         upgraded(some);
         cluster.davit("hosts", "reboot", "--needed", "ha", "--yes", "--detach").ok();
-        cluster.lab.sh("ctl", Kill.when("davit hosts | grep -q ' away '", Kill.controller())).ok();
+        cluster.lab
+                .sh("ctl", Kill.when("davit hosts | grep -q ' offline '", Kill.controller()))
+                .ok();
         assertThat(ended().path("state").asString()).endsWith("DONE");
         allAreWell(before, some);
     }

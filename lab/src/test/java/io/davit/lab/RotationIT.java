@@ -97,12 +97,14 @@ class RotationIT {
     void aDeadWorkerIsGivenUpAndTheTokenChanges() throws Exception {
         cluster.lab.lab("kill", "worker-10").ok();
         await().atMost(Duration.ofSeconds(60))
-                .until(() -> cluster.davit("hosts").ok().contains("away"));
+                .until(() -> cluster.davit("hosts").ok().contains("offline"));
         var spec = scaled.spec("s1", "s2", "worker-1");
-        assertThat(cluster.plan(spec, "--unreachable", "worker-10").out())
-                .contains("make agent token, version 2")
-                .contains("agent token rotated because worker-10 was given up")
-                .contains("given up unreached; wiped if it comes back");
+        assertThat(cluster.plan(spec, "--unreachable", "worker-10", "--verbose").out())
+                .contains("create a new K3s agent token")
+                .contains("agent token rotated because worker-10 was force-removed")
+                .contains("offline, force-removed; wiped if it reconnects");
+        assertThat(cluster.plan(spec, "--unreachable", "worker-10", "-o", "json").out())
+                .contains("agent token, version 2");
         Path seen = cluster.kubeconfig().resolveSibling("worker-1.ready");
         Process watch = watch("worker-1", seen);
         withoutAFailedRequest(
@@ -323,10 +325,12 @@ class RotationIT {
         String known = cluster.lab.exec("s3", "cat", WORKERS_TOKEN).ok().strip();
         cluster.davit("hosts", "evict", "ha/s3").ok();
         var spec = scaled.spec("s1", "s2", "worker-2");
-        assertThat(cluster.plan(spec, "--allow-downtime").out())
-                .contains("make server credentials, version 2")
-                .contains("server credentials rotated because s3 was given up")
-                .contains("the keys of k3s' own authorities, which cannot be changed yet");
+        assertThat(cluster.plan(spec, "--allow-downtime", "--verbose").out())
+                .contains("create a new K3s server token and new etcd CAs")
+                .contains("server credentials rotated because s3 was force-removed")
+                .contains("the keys of the K3s CAs, which this step cannot rotate");
+        assertThat(cluster.plan(spec, "--allow-downtime", "-o", "json").out())
+                .contains("server credentials, version 2");
 
         // with one member the API is away while it restarts
         var apply = cluster.apply(spec, "--yes", "--allow-downtime");

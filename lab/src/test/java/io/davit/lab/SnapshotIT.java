@@ -469,7 +469,7 @@ class SnapshotIT {
                 .until(() ->
                         cluster.davit("status", "small")
                                 .toString()
-                                .contains("there is no folder " + COPIES));
+                                .contains("directory " + COPIES + " does not exist"));
 
         cluster.lab
                 .sh(
@@ -486,7 +486,8 @@ class SnapshotIT {
         await().atMost(Duration.ofMinutes(5))
                 .untilAsserted(() ->
                         assertThat(cluster.davit("etcd", "snapshots", "small").ok())
-                                .containsPattern("held, copied, tried \\d+. ago"));
+                                .containsPattern(
+                                        "stored, copied off-site, restore tested \\d+. ago"));
         assertThat(metric("davit_etcd_snapshot_copy_last_success_timestamp_seconds"))
                 .isEqualTo(metric("davit_etcd_snapshot_last_success_timestamp_seconds"));
         assertThat(cluster.lab.sh("ctl", "ls -A /var/lib/davit/controller/trial").ok()).isEmpty();
@@ -512,7 +513,7 @@ class SnapshotIT {
         var refused = cluster.davit("etcd", "snapshot", "small");
         assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(3);
         assertThat(refused.toString()).contains("e1").contains("e2").contains("e3");
-        assertThat(refused.toString()).contains("it is away");
+        assertThat(refused.toString()).contains("the host is offline");
         for (String host : ExampleCluster.ETCD) {
             cluster.lab.exec(host, "systemctl", "start", "davit-agent").ok();
         }

@@ -198,13 +198,14 @@ class UpgradeIT {
         assertThat(plan.exitCode()).as(plan.toString()).isEqualTo(2);
         assertThat(plan.out())
                 .contains("k3s " + oldK3s + " → " + newK3s)
-                .contains("one after another: s1, s2, s3")
-                .contains("w1 alone; if it is well, w2")
-                .contains("the Pods of kube-system")
-                .contains("write k3s.version: " + oldK3s + " again")
+                .contains("one at a time: s1, s2, s3")
+                .contains("w1 first; if it is healthy, then w2")
+                .contains("set k3s.version: " + oldK3s + " again")
                 .as("every server tells what is asked of it")
-                .doesNotContain("not looked for")
+                .doesNotContain("could not check for")
                 .doesNotContain("may break");
+        assertThat(cluster.plan(spec(newK3s, oldEtcd), "--verbose").out())
+                .contains("wait for the Pods in kube-system");
     }
 
     /** Left behind by something that is gone; K3s could start none of the Pods that it brings. */
@@ -231,9 +232,9 @@ class UpgradeIT {
         String said = unnoticed("k3s " + oldK3s + " → " + newK3s, spec(newK3s, oldEtcd));
         assertThat(said)
                 .containsSubsequence(
-                        "way back: cancel it, then write the k3s.version",
-                        "way back: cancel it, then davit etcd restore 2",
-                        "Way back: davit etcd restore 2");
+                        "rollback: cancel the operation, then set the previous k3s.version",
+                        "rollback: cancel the operation, then run `davit etcd restore 2",
+                        "Rollback: run `davit etcd restore 2");
         assertThat(cluster.nodeVersions()).hasSize(5).containsOnly(newK3s);
         assertThat(restarted(before)).containsExactly("s1", "s2", "s3", "w1", "w2");
         for (String server : SERVERS) {
@@ -250,7 +251,7 @@ class UpgradeIT {
         cluster.plan(spec)
                 .out()
                 .lines()
-                .filter(line -> line.contains("once the files are there"))
+                .filter(line -> line.contains("estimated time after the downloads"))
                 .forEach(line -> System.out.println(what + ", foretold: " + line.strip()));
         try (var client = Bystander.ofApi(cluster)) {
             String said = cluster.apply(spec, "--yes").ok();
@@ -271,8 +272,8 @@ class UpgradeIT {
         var back = cluster.apply(spec(oldK3s, oldEtcd));
         assertThat(back.exitCode()).as(back.toString()).isEqualTo(3);
         assertThat(back.toString())
-                .contains("k3s cannot go back to " + oldK3s)
-                .contains("write k3s.version: " + newK3s);
+                .contains("cannot downgrade K3s to " + oldK3s)
+                .contains("set k3s.version: " + newK3s);
         assertThat(restarted(before)).isEmpty();
     }
 
@@ -285,7 +286,7 @@ class UpgradeIT {
         var file = spec(last, newEtcd);
         assertThat(cluster.plan(file).out())
                 .contains("k3s " + newK3s + " → " + between)
-                .contains("then, once all hosts are well, in the same way: k3s " + last);
+                .contains("when all hosts are healthy, repeat these steps for k3s " + last);
         var before = new TreeMap<String, Integer>();
         for (String server : SERVERS) {
             before.put(server, cluster.outside.invocations(server, "k3s").size());
@@ -368,7 +369,7 @@ class UpgradeIT {
 
         var waits = cluster.apply(file, "--yes");
 
-        assertThat(waits.toString()).contains("it goes on by itself");
+        assertThat(waits.toString()).contains("the operation resumes automatically");
         assertThat(restarted(before)).isEmpty();
         try (var client = Bystander.ofApi(cluster)) {
             var ended =
@@ -376,7 +377,7 @@ class UpgradeIT {
                             .pollInterval(Duration.ofSeconds(5))
                             .until(
                                     () -> cluster.davit("operations", "watch"),
-                                    it -> !it.toString().contains("(upgrade.window)"));
+                                    it -> !it.toString().contains("paused by upgrade.window"));
             if (ExampleCluster.REAL_K3S) {
                 assertThat(ended.toString()).contains("CronJob default/smoke has failed");
                 assertThat(restarted(before)).isEmpty();
