@@ -106,7 +106,10 @@ class BackupIT {
         assertThat(confirmed.exitCode()).as(confirmed.toString()).isZero();
         // the controller starts anew; the agents come back by themselves
         await().atMost(Duration.ofSeconds(60))
-                .until(() -> !cluster.davit("adopt").toString().contains("touches no host"));
+                .until(() ->
+                        !cluster.davit("adopt")
+                                .toString()
+                                .contains("is in adopt mode and changes no hosts"));
         cluster.lab.tool("lab/stage", "registered", "2", "60").ok();
     }
 
@@ -129,7 +132,10 @@ class BackupIT {
         assertThat(refused.exitCode()).as(refused.toString()).isNotZero();
         assertThat(refused.toString()).contains("davit adopt");
         var adopt = cluster.davit("adopt");
-        assertThat(adopt.out()).as(adopt.toString()).contains("touches no host").contains("one/s1");
+        assertThat(adopt.out())
+                .as(adopt.toString())
+                .contains("is in adopt mode and changes no hosts")
+                .contains("one/s1");
         confirm();
         nothingToDo(spec(""));
         assertThat(label()).isEqualTo("none");
@@ -152,8 +158,8 @@ class BackupIT {
         var adopt = cluster.davit("adopt");
         assertThat(adopt.out())
                 .as(adopt.toString())
-                .contains("do node-label")
-                .contains("What a backup cannot know");
+                .contains("set the labels and taints of node s1")
+                .contains("Changes that the backup may be missing");
         confirm();
         assertThat(label()).as("nothing is changed by itself").isEqualTo("v" + OPERATIONS);
         var plan = cluster.plan(spec("n: v" + OPERATIONS));

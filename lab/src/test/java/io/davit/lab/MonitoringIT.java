@@ -197,26 +197,27 @@ class MonitoringIT {
         assertThat(status.exitCode()).as(status.toString()).isEqualTo(2);
         assertThat(status.out())
                 .contains("small  down")
-                .contains("may lose 0 of 3 etcd, 0 of 1 control plane")
-                .containsPattern("e3 .* etcd .*NOT OK health: ")
-                .containsPattern("load-balancer .*NOT OK haproxy-serving: unit haproxy is inactive")
-                .containsPattern("w1 .* away .*NOT OK its host is away")
-                .containsPattern("s1 .*NOT OK readyz: no answer within")
-                .containsPattern("! /var/lib/rancher of w2 has \\d+ MiB left")
-                .contains("! the state of e2 is not as applied: etcd etcd.config: differs");
+                .contains("can lose 0 of 3 etcd members and 0 of 1 servers")
+                .containsPattern("e3 .* etcd .*UNHEALTHY health: ")
+                .containsPattern(
+                        "load-balancer .*UNHEALTHY haproxy-serving: unit haproxy is inactive")
+                .containsPattern("w1 .* offline .*UNHEALTHY the host is offline")
+                .containsPattern("s1 .*UNHEALTHY readyz: no answer within")
+                .containsPattern("! /var/lib/rancher on w2 has only \\d+ of \\d+ MiB free")
+                .contains("! e2 has drifted from the applied spec: etcd etcd.config: differs");
         assertThat(cluster.davit("why", "e3").ok())
-                .contains("e3 etcd: etcd is not ok, since ")
+                .contains("e3 etcd: unhealthy, started ")
                 .contains("  health: ")
                 .contains("  cause: ");
         assertThat(cluster.davit("why", "e2").ok())
-                .contains("the state of e2 is not as applied: etcd etcd.config: differs")
-                .contains("cause: somebody or something changed it beside Davit")
-                .contains("davit plan -f FILE shows the difference");
+                .contains("e2 has drifted from the applied spec: etcd etcd.config: differs")
+                .contains("cause: the host was changed outside Davit")
+                .contains("run `davit plan -f FILE` to see the difference");
         assertThat(cluster.davit("why", "small").ok())
-                .contains("w1 worker: worker is not ok")
-                .contains("cause: the host's agent has no session with the controller")
-                .contains("cause: a process is there and does not answer")
-                .containsPattern("w2\\n  /var/lib/rancher of w2 has \\d+ MiB left");
+                .contains("w1 worker: unhealthy")
+                .contains("cause: the host's agent is not connected to the controller")
+                .contains("cause: a process is running but does not respond")
+                .containsPattern("w2\\n  /var/lib/rancher on w2 has only \\d+ of \\d+ MiB free");
 
         lab.sh("s1", "kill -CONT $(systemctl show -P MainPID k3s)").ok();
         killing.destroy(); // systemd starts it again by itself
@@ -232,11 +233,12 @@ class MonitoringIT {
         prometheus.await("ALERTS{" + ETCD_IS_OLD + "}", false, PODS);
         var mended = cluster.davit("status");
         assertThat(mended.exitCode()).as(mended.toString()).isZero();
-        assertThat(cluster.davit("why", "e3").ok()).contains("nothing waits, and nothing is wrong");
+        assertThat(cluster.davit("why", "e3").ok()).contains("No problems found.");
         assertThat(cluster.davit("events", "--cluster", "small").ok())
                 .containsPattern("failed +small +e3 .*etcd (unit|health): ")
-                .containsPattern("drift +small +e2 .*is not as applied: etcd etcd.config")
-                .containsPattern("drift +small +e2 .*is as applied again")
+                .containsPattern(
+                        "drift +small +e2 .*has drifted from the applied spec: etcd etcd.config")
+                .containsPattern("drift +small +e2 .*matches the applied spec again")
                 .containsPattern("ok +small +e3 .*etcd health")
                 .containsPattern("host down +small +w1 ")
                 .containsPattern("operator +small .*clusters apply cluster/small");
@@ -262,7 +264,7 @@ class MonitoringIT {
         assertThat(status.exitCode()).as(status.toString()).isEqualTo(1);
         assertThat(status.out())
                 .contains("the virtual IP 198.18.0.100 is on 2 hosts: e1, e2")
-                .containsPattern("w1 .* away ");
+                .containsPattern("w1 .* offline ");
 
         lab.lab("heal", "w1").ok();
         lab.sh(other, "ip address del 198.18.0.100/32 dev " + CARD).ok();
