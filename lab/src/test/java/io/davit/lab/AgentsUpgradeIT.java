@@ -180,7 +180,7 @@ class AgentsUpgradeIT {
         assertThat(versions()).hasSize(HOSTS.size()).containsAllEntriesOf(all(before));
         assertThat(cluster.davit("status").ok())
                 .contains(
-                        "4 agents run %s, the controller 0.2.0: davit agents upgrade"
+                        "4 agents run version %s, but the controller runs 0.2.0; run `davit agents upgrade`"
                                 .formatted(before));
         clusterIsHealthy();
         assertThat(services()).isEqualTo(services);
@@ -221,7 +221,8 @@ class AgentsUpgradeIT {
         clusterIsHealthy();
         var again = upgrade("--version", version);
         assertThat(again.exitCode()).as(again.toString()).isEqualTo(3);
-        assertThat(again.out()).contains("did not stand its trial here before");
+        assertThat(again.out())
+                .containsPattern("an earlier upgrade to build .* was rolled back on this host");
         assertThat(agentLives(others)).isEqualTo(lives);
         System.out.printf("%s: told after %d s, 3 other agents untouched%n", name, seconds);
         System.out.println(failed.out());
@@ -237,13 +238,13 @@ class AgentsUpgradeIT {
     @Test
     @Order(4)
     void anAgentThatHangsGoesBackAfterAMinute() throws Exception {
-        aBadOne("hangs", "0.1.92", "it was not confirmed within 60 s");
+        aBadOne("hangs", "0.1.92", "the new build was not confirmed within 60 s");
     }
 
     @Test
     @Order(5)
     void anAgentThatReportsAnotherVersionIsNeverKept() throws Exception {
-        aBadOne("liar", "0.1.93", "it reports version 9.9.9, 0.1.93 was ordered");
+        aBadOne("liar", "0.1.93", "the agent reports version 9.9.9, expected 0.1.93");
     }
 
     @Test

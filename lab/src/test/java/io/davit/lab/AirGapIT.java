@@ -198,8 +198,10 @@ class AirGapIT {
         String cut = cluster.lab.sh("ctl", "sha256sum /root/cut.tar").ok().substring(0, 64);
         var refused = cluster.davit("artifacts", "import", "/root/cut.tar", "--sha256", cut);
         assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(3);
-        assertThat(refused.toString()).contains("cut").contains("nothing of it was kept");
-        assertThat(cluster.davit("artifacts").ok()).contains("none yet");
+        assertThat(refused.toString())
+                .contains("the archive is truncated")
+                .contains("nothing was imported");
+        assertThat(cluster.davit("artifacts").ok()).contains("no artifacts are cached yet");
         assertThat(cluster.lab.sh("ctl", "ls -A /var/lib/davit/controller/artifacts").ok())
                 .isEmpty();
     }
@@ -211,7 +213,7 @@ class AirGapIT {
         assertThat(plan.exitCode()).as(plan.toString()).isNotZero();
         assertThat(plan.toString())
                 .contains("davit artifacts import")
-                .contains("this host's apt has no source")
+                .contains("this host has no apt source")
                 .contains("davit artifacts export --os debian-");
     }
 
@@ -258,10 +260,9 @@ class AirGapIT {
         long before = asked();
         var plan = cluster.plan(spec);
         assertThat(plan.exitCode()).as(plan.toString()).isEqualTo(2);
-        assertThat(plan.out())
-                .contains("newest in the bundles")
-                .contains("(held for debian-")
-                .contains("would fetch");
+        assertThat(plan.out()).contains("newest in the bundles");
+        assertThat(cluster.plan(spec, "--verbose").out()).contains("would fetch");
+        assertThat(cluster.plan(spec, "-o", "json").out()).contains("(cached for debian-");
         long start = System.nanoTime();
         var apply = cluster.apply(spec);
         assertThat(apply.exitCode()).as(apply.toString()).isZero();

@@ -215,16 +215,16 @@ class BootIT {
         credential("x1", "davit-controller", "198.18.0.2");
         start("x1");
         String id = hostId("k1");
-        awaitLog("x1", "the identity of host " + id + " is not used on this machine");
+        awaitLog("x1", "not using the identity of host " + id + " on this machine");
         awaitLog(
                 "x1",
-                "its machine-id was "
+                "the machine-id changed from "
                         + machineId("k1")
-                        + " and is "
+                        + " to "
                         + machineId("x1")
-                        + "; the disk was moved or copied. It is kept in"
-                        + " /var/lib/davit/agent/identity.stale; a new token makes this a host of"
-                        + " its own");
+                        + ", so the disk was moved or copied. The identity is kept in"
+                        + " /var/lib/davit/agent/identity.stale. Provide a new join token to enroll"
+                        + " this machine as a new host");
         assertThat(lab.exec("x1", "test", "-e", "/var/lib/davit/agent/identity").exitCode())
                 .isNotZero();
         assertThat(lab.exec("x1", "cat", "/var/lib/davit/agent/identity.stale/host").ok())

@@ -52,16 +52,19 @@ class FaultsIT {
                 .ok();
         lab.lab("fill", "e2", "/var/lib/etcd").ok();
         lab.exec("w2", "systemctl", "stop", "davit-agent").ok();
-        lab.await("ctl", "davit hosts | grep -q away");
+        lab.await("ctl", "davit hosts | grep -q offline");
 
         var before = cluster.outside.print("e3");
         var apply = cluster.apply(cluster.spec());
         assertThat(apply.exitCode()).as(apply.toString()).isEqualTo(3);
         String said = apply.out() + apply.err();
         assertThat(said).contains("e1").contains("2379").contains("socat");
-        assertThat(said).contains("w1").contains("/var/lib/rancher").contains("not ours");
+        assertThat(said)
+                .contains("w1")
+                .contains("/var/lib/rancher")
+                .contains("not managed by Davit");
         assertThat(said).contains("e2").contains("/var/lib/etcd");
-        assertThat(said).contains("w2").containsPattern("away|not connected");
+        assertThat(said).contains("w2: no agent connects from");
         assertThat(said.lines().filter(line -> line.contains("→")).count())
                 .isGreaterThanOrEqualTo(4);
         assertThat(Outside.difference(before, cluster.outside.print("e3")))
@@ -82,7 +85,7 @@ class FaultsIT {
                         "x1",
                         "dvt1.aaaaaaaaaa." + "A".repeat(43) + "." + "B".repeat(43));
         stage.ok();
-        lab.await("x1", "journalctl -u davit-agent -o cat | grep -qi pin");
+        lab.await("x1", "journalctl -u davit-agent -o cat | grep -q 'CA fingerprint'");
         assertThat(cluster.davit("hosts").ok()).doesNotContain("x1");
 
         lab.tool("lab/stage", "agents", "x1").ok(); // the right token, in place of the wrong one
@@ -152,7 +155,7 @@ class FaultsIT {
         assertThat(apply.out() + apply.err())
                 .contains("cannot fetch k3s")
                 .contains("198.18.0.1:8080")
-                .containsPattern("→ .*next attempt goes on where this one ended");
+                .containsPattern("→ .*next attempt resumes the download");
         assertThat(cluster.lab.sh("s1", "ls /usr/local/bin/k3s").exitCode()).isNotZero();
     }
 
@@ -197,7 +200,7 @@ class FaultsIT {
         var lab = cluster.lab;
         var before = cluster.outside.life("w2", "k3s-agent");
         leaves.run();
-        lab.await("ctl", "davit hosts | grep w2 | grep -q away");
+        lab.await("ctl", "davit hosts | grep w2 | grep -q offline");
         String wanted = "kubelet-arg: [max-pods=" + maxPods + "]";
         var spec =
                 cluster.spec(
@@ -206,13 +209,13 @@ class FaultsIT {
                         "    agent: {" + wanted + "}\n    version: v");
         var plan = cluster.plan(spec, ACCEPTED);
         assertThat(plan.exitCode()).as(plan.toString()).isIn(2, 3);
-        assertThat(plan.out()).containsPattern("away.*: w2");
+        assertThat(plan.out()).containsPattern("Offline.*: w2");
         var apply = cluster.apply(spec, ACCEPTED);
         assertThat(apply.exitCode()).as(apply.toString()).isEqualTo(3);
         assertThat(apply.out() + apply.err())
                 .containsPattern("Incomplete.*apply again")
-                .containsPattern("w2.*away")
-                .contains("→ bring it back");
+                .containsPattern("w2.*the host is offline")
+                .contains("→ bring the host back online");
         assertThat(lab.sh("w1", "cat /etc/rancher/k3s/config.yaml").ok()).contains(maxPods);
         // Nothing more to do elsewhere is not "nothing to do".
         assertThat(cluster.plan(spec, ACCEPTED).exitCode()).isEqualTo(3);

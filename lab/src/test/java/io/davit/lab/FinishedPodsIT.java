@@ -74,7 +74,7 @@ final class FinishedPodsIT {
                     .anyMatch(it -> it.startsWith("pause"))
                     .anyMatch(it -> it.startsWith("containerd-shim"));
 
-            String removal = cluster.apply(cluster.spec(), "--yes").ok();
+            String removal = cluster.apply(cluster.spec(), "--yes", "--verbose").ok();
 
             System.out.println(removal);
             assertThat(removal).contains("drained w1");

@@ -49,7 +49,7 @@ class HighlyAvailableFaultsIT {
         lab.up("x1=" + Example.HIGHLY_AVAILABLE.address("x1")).ok();
         lab.tool("lab/stage", "agent-with-token", "x1", tokenWithWrongSecret()).ok();
         lab.exec("w2", "systemctl", "stop", "davit-agent").ok();
-        lab.await("ctl", "davit hosts | grep w2 | grep -q away");
+        lab.await("ctl", "davit hosts | grep w2 | grep -q offline");
     }
 
     @AfterAll
@@ -124,15 +124,27 @@ class HighlyAvailableFaultsIT {
         var apply = cluster.apply(spec());
         assertThat(apply.exitCode()).as(apply.toString()).isEqualTo(3);
         String said = apply.out() + apply.err();
-        assertNamed(said, "e1 load-balancer", "port in use: port 6443", "stop that program");
+        assertNamed(
+                said,
+                "e1 load-balancer",
+                "port in use: another program is listening on port 6443",
+                "stop that program");
         assertNamed(said, "e3 etcd", "port in use: port 2379.*socat", "stop that program");
-        assertNamed(said, "s2 control-plane", "not ours: path /var/lib/rancher", "move it away");
-        assertNamed(said, "s3 control-plane", "disk: .*/var/lib/rancher", "make room");
-        assertNamed(said, "w2", "(away|no agent connects)", ".");
+        assertNamed(
+                said,
+                "s2 control-plane",
+                "not managed by Davit: path /var/lib/rancher",
+                "move or delete it");
+        assertNamed(
+                said,
+                "s3 control-plane",
+                "not enough disk space: .*/var/lib/rancher",
+                "free up disk space");
+        assertNamed(said, "w2", "(offline|no agent connects)", ".");
         assertNamed(said, "x1", "no agent connects", "token");
         lab.await(
                 "x1",
-                "journalctl -u davit-agent -o cat | grep -q 'cannot enrol at .* with token .*: '");
+                "journalctl -u davit-agent -o cat | grep -q 'cannot enroll at .* with token .*: '");
 
         for (String host : HOSTS) {
             assertThat(lab.sh(host, "grep -s INTENT " + Kill.JOURNAL).out())
@@ -166,7 +178,12 @@ class HighlyAvailableFaultsIT {
                     .as("etcd on " + host)
                     .isNotZero();
         }
-        assertThat(said).doesNotContain("port in use", "not ours", "disk: ", "no agent connects");
+        assertThat(said)
+                .doesNotContain(
+                        "port in use",
+                        "not managed by Davit",
+                        "not enough disk space: ",
+                        "no agent connects");
     }
 
     @Test

@@ -43,8 +43,8 @@ class HighlyAvailableKillsIT {
 
     private static final String KILL_WHEN_ACCEPTED =
             "controller=$(systemctl show -P MainPID davit); timeout 600 journalctl -u davit -f -n"
-                + " 40 -o cat | while read -r line; do case \"$line\" in *' is accepted: '*) kill"
-                + " -9 $controller && echo killed; break ;; esac; done";
+                + " 40 -o cat | while read -r line; do case \"$line\" in *'accepted operation '*)"
+                + " kill -9 $controller && echo killed; break ;; esac; done";
 
     /** Prints the time, in microseconds, at which etcd takes the bootstrap data in. */
     private static final String WATCH_BOOTSTRAP_KEY =

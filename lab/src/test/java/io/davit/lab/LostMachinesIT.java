@@ -37,7 +37,7 @@ class LostMachinesIT {
                                                     cluster.spec().toString(),
                                                     "--yes")
                                             .ok())
-                            .contains("New bindings", "it still knows");
+                            .contains("New hosts", "Unless its disk was erased, it still has");
                     client.noticedNothing(host + " is replaced");
                 }
                 assertThat(cluster.apply(cluster.spec()).out()).contains("Nothing to do");

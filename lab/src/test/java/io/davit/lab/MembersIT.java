@@ -224,7 +224,7 @@ class MembersIT {
                         cluster.davit("hosts")
                                 .ok()
                                 .lines()
-                                .anyMatch(it -> it.contains("/e2 ") && it.contains(" away ")));
+                                .anyMatch(it -> it.contains("/e2 ") && it.contains(" offline ")));
         var spec = spec("e1", "e2", "e5");
         whileSomebodyWrites(
                 "a spare one",
