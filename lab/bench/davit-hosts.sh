@@ -12,9 +12,11 @@ davit_hosts() {
   "$BENCH/../stage" registered 9
   on ctl davit artifacts fetch --k3s "$("$LAB" mirror versions | jq -r .k3s)" --etcd "$("$LAB" mirror versions | jq -r '.etcd[-1]')" >/dev/null
   "$BENCH/../stage" spec "$BENCH/../../examples/ha.yaml" | on ctl sh -c 'cat >/root/ha.yaml'
-  on ctl davit plan -f /root/ha.yaml >"$1" || [ $? = 2 ] || die "cannot plan: $(tail -n 5 "$1")" # 2: there is something to do
-  ! grep -E 'EnsureArtifact|EnsurePackage' "$1" >&2 ||
-    die "the plan places artifacts or packages that should lie on the hosts already" "compare lay_artifacts with the agent's ledger, stage_host with its packages"
+  on ctl davit plan -f /root/ha.yaml -o json >"$1" || [ $? = 2 ] || die "cannot plan: $(jq -c '.problems, .plan.blockers' "$1")" # 2: there is something to do
+  local placed
+  placed=$(jq -r '.plan.steps[] | select(.kind == "EnsureArtifact" or .kind == "EnsurePackage") | .id' "$1")
+  [ -z "$placed" ] ||
+    die "the plan places artifacts or packages that should lie on the hosts already: $placed" "compare lay_artifacts with the agent's ledger, stage_host with its packages"
 }
 
 # The agent's state as it is right after its steps EnsureArtifact: the content below /opt/davit/artifacts under its SHA-256,
