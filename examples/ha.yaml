@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../docs/davit-v1.schema.json
 # Highly available: three etcd members, two of them load balancers with a virtual IP, three servers, two workers.
-# Any of the hosts may be lost, and the API stays at https://198.18.0.100:6443.
+# If any one host fails, the API stays available at https://198.18.0.100:6443.
 apiVersion: davit/v1
 kind: Cluster
 metadata:

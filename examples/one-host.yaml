@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../docs/davit-v1.schema.json
-# Everything on one machine.
-# The load balancer stands beside the server, so it listens on 8443.
+# All roles on one machine.
+# The K3s server uses port 6443, so the load balancer listens on port 8443.
 apiVersion: davit/v1
 kind: Cluster
 metadata:

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../docs/davit-v1.schema.json
-# One etcd member, one server, and workers that nobody names: whatever boots with the pool's token joins (docs/pools.md).
+# One etcd member, one server, and a pool of workers.
+# A machine that boots with the pool's token joins as a worker; see docs/pools.md.
 apiVersion: davit/v1
 kind: Cluster
 metadata:
