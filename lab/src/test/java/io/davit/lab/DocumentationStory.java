@@ -400,7 +400,7 @@ final class DocumentationStory {
         type("davit context");
         type("davit context current");
         type("davit context current -o wide");
-        meanwhile(() -> ask("davit context use default"));
+        type("davit context use default");
         type("davit context add prod");
         type("davit context remove staging");
         type("davit spec show prod > cluster-accepted.yaml");
