@@ -75,7 +75,7 @@ final class BackupCommand implements Callable<Integer> {
                             Clock.systemUTC());
             Output out = new Output(command.commandLine().getOut(), Output.Format.text);
             out.line("wrote backup " + file + " as of " + taken.at() + ", epoch " + taken.epoch());
-            out.line("CA root pin " + taken.rootPin());
+            out.line("CA fingerprint " + taken.rootPin());
             out.line("not included: cached artifacts, which are downloaded again when needed");
             if (taken.snapshots() > 0) {
                 out.line(

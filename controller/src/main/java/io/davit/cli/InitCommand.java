@@ -117,7 +117,7 @@ final class InitCommand implements Callable<Integer> {
                             + keyFile
                             + ", state "
                             + state);
-            out.line("CA root pin " + pin);
+            out.line("CA fingerprint " + pin);
             out.line(
                     "back up the controller with davit backup FILE, and keep the file on another"
                             + " machine");

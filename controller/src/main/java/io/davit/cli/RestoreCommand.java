@@ -64,7 +64,7 @@ final class RestoreCommand implements Callable<Integer> {
                     "restored the controller from the backup taken at %s (Davit %s, epoch %d)"
                             .formatted(
                                     restored.backedUpAt(), restored.version(), restored.epoch()));
-            out.line("CA root pin " + restored.rootPin());
+            out.line("CA fingerprint " + restored.rootPin());
             restored.stopped()
                     .forEach(id ->
                             out.line(

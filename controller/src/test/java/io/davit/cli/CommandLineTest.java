@@ -122,7 +122,7 @@ class CommandLineTest {
     @Test
     void initMakesEverythingOnceAndOverwritesNothing() throws Exception {
         assertThat(run(init("--k3s-source", "http://198.18.0.1/k3s"))).isZero();
-        assertThat(out.toString()).contains("CA root pin ");
+        assertThat(out.toString()).contains("CA fingerprint ");
         Path config = directory.resolve("etc/controller.yaml");
         assertThat(Files.readString(config)).contains("http://198.18.0.1/k3s");
         Path key = directory.resolve("etc/controller.key");

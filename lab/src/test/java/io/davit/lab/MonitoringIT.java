@@ -206,7 +206,7 @@ class MonitoringIT {
                 .containsPattern("! /var/lib/rancher on w2 has only \\d+ of \\d+ MiB free")
                 .contains("! e2 has drifted from the applied spec: etcd etcd.config: differs");
         assertThat(cluster.davit("why", "e3").ok())
-                .contains("e3 etcd: unhealthy, started ")
+                .contains("e3 etcd: unhealthy for ")
                 .contains("  health: ")
                 .contains("  cause: ");
         assertThat(cluster.davit("why", "e2").ok())

@@ -81,7 +81,7 @@ public final class WhyText {
                 .filter(Finding::hasSince)
                 .mapToLong(it -> now.getSeconds() - it.getSince().getSeconds())
                 .max()
-                .ifPresent(age -> text.append(", started ").append(Lengths.of(age)).append(" ago"));
+                .ifPresent(age -> text.append(" for ").append(Lengths.of(age)));
         same.stream()
                 .filter(Finding::hasDeadline)
                 .mapToLong(it -> Math.max(0, it.getDeadline().getSeconds() - now.getSeconds()))

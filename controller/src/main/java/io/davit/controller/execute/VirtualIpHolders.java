@@ -113,6 +113,7 @@ final class VirtualIpHolders {
                 : new StepOutcome.Blocked(
                         "%s after %d s"
                                 .formatted(said(await, holders), await.deadline().toSeconds()),
-                        "check `journalctl -u keepalived` on the load balancers, then apply again");
+                        "read `davit logs HOST keepalived` for each load balancer, then apply"
+                                + " again");
     }
 }

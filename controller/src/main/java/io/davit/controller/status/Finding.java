@@ -94,7 +94,7 @@ public sealed interface Finding {
         public String remedy() {
             return holders.isEmpty()
                     ? "start haproxy and keepalived on the load balancers; if no host takes the"
-                            + " address, check `journalctl -u keepalived`"
+                            + " address, read `davit logs HOST keepalived`"
                     : "allow VRRP (IP protocol 112) between the load balancers, and check that the"
                             + " address was not added to a host manually";
         }

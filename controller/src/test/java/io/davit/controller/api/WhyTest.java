@@ -47,7 +47,7 @@ class WhyTest {
                         """
                         host e1 of cluster small is connected, its roles are not ok
 
-                        e1 etcd: unhealthy, started 70s ago
+                        e1 etcd: unhealthy for 70s
                           health: exit code 1
                           | started
                           | write: no space left on device
