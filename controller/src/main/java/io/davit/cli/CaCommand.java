@@ -121,8 +121,9 @@ final class CaCommand implements Callable<Integer> {
             name = "finish",
             description = {
                 "Finish a CA rotation.",
-                "Only the signing CAs stay trusted, and the keys of the other CAs are destroyed."
-                        + " Refused while a host or an operator still needs the other CAs."
+                "Keeps the new CAs, or the old CAs if you ran davit ca back. Davit stops trusting"
+                    + " the other set and destroys its keys. Refused while a host or an operator"
+                    + " still needs the other CAs."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit ca finish", "  davit ca finish --yes"})

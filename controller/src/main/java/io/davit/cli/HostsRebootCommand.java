@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "reboot",
         description = {
-            "Reboot hosts of a cluster, one at a time.",
+            "Reboot hosts of a cluster in a safe order. Workers reboot in batches, and other hosts"
+                    + " one at a time.",
             "The cluster stays available. Each host is drained first, and must be healthy again"
                     + " before the next host reboots. Shows the plan and asks for confirmation."
         },

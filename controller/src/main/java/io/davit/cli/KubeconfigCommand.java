@@ -131,7 +131,7 @@ final class KubeconfigCommand implements Callable<Integer> {
         if (file.isPresent() && merge.isPresent()) {
             throw new CliException(
                     ExitCode.USAGE,
-                    "cannot combine --file with --merge",
+                    "cannot combine --out (-f) with --merge",
                     "use --file to replace a file, or --merge to keep its other entries");
         }
         Output out = output.out();

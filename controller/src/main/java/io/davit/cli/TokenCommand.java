@@ -69,8 +69,7 @@ final class TokenCommand extends CommandGroup {
                 paramLabel = "N",
                 defaultValue = "0",
                 description =
-                        "The maximum number of hosts that can be enrolled with a pool token at the"
-                                + " same time.")
+                        "The maximum number of hosts from this pool token that can exist at once.")
         private int max;
 
         @Option(
@@ -111,8 +110,8 @@ final class TokenCommand extends CommandGroup {
                 names = {"--host", "--for"},
                 paramLabel = "HOST",
                 description =
-                        "Re-enroll a known host whose identity is lost or expired too long ago. The"
-                                + " host keeps its name and roles.")
+                        "Re-enroll a known host that has lost its key, or whose certificate expired"
+                                + " too long ago to be renewed. The host keeps its name and roles.")
         private String host = "";
 
         @Option(

@@ -112,7 +112,7 @@ class CommandLineTest {
             "etcd", "export", "one", target, "--config", config, "--passphrase-file", "" + words
         };
         assertThat(run(export)).isEqualTo(ExitCode.FAILED);
-        assertThat(err.toString()).contains("this controller holds none of that name");
+        assertThat(err.toString()).contains("this controller has no snapshot with that name");
         Files.writeString(Path.of(target), "somebody else's");
         assertThat(run(export)).isEqualTo(ExitCode.FAILED);
         assertThat(err.toString()).contains("the file already exists");
@@ -130,7 +130,7 @@ class CommandLineTest {
                 .isEqualTo("rw-------");
         byte[] before = Files.readAllBytes(key);
         assertThat(run(init())).isEqualTo(ExitCode.FAILED);
-        assertThat(err.toString()).contains("exists; a controller was made here before");
+        assertThat(err.toString()).contains("already exists, and Davit never overwrites");
         assertThat(Files.readAllBytes(key)).isEqualTo(before);
     }
 
@@ -225,7 +225,7 @@ class CommandLineTest {
 
             org.assertj.core.api.Assertions.assertThatThrownBy(
                             () -> credential.writeBelow(home, me()))
-                    .hasMessageContaining(link + " is a link");
+                    .hasMessageContaining(link + " is a symbolic link");
 
             try (var files = Files.list(elsewhere)) {
                 assertThat(files).isEmpty();

@@ -29,7 +29,7 @@ public final class AgentsText {
                         name(agent),
                         orDash(agent.getVersion()),
                         orDash(shortBuild(agent.getVersion(), agent.getBuild())),
-                        offline(agent.getState()),
+                        stateText(agent.getState()),
                         agent.getRemedy());
             }
             text.append(rows);
@@ -54,8 +54,13 @@ public final class AgentsText {
         return text.toString();
     }
 
-    private static String offline(String state) {
-        return state.equals("away") ? "offline" : state;
+    /** Translates the API's state values, which cannot change, for people. */
+    private static String stateText(String state) {
+        return switch (state) {
+            case "away" -> "offline";
+            case "no steps" -> "incompatible";
+            default -> state;
+        };
     }
 
     private static String name(HostAgent agent) {
@@ -102,7 +107,7 @@ public final class AgentsText {
         return "%s: %s%s"
                 .formatted(
                         host.getName(),
-                        offline(host.getState()),
+                        stateText(host.getState()),
                         what.isEmpty() ? "" : ", " + what);
     }
 

@@ -43,7 +43,9 @@ public final class StatusText {
                 .append(cluster.getK3SVersion())
                 .append("  etcd ")
                 .append(cluster.getEtcdVersion());
-        text.append(" (").append(cluster.getEtcdState()).append(")\n");
+        text.append(" (")
+                .append(cluster.getEtcdState().replace("not begun", "not started"))
+                .append(")\n");
         if (cluster.getEndpointsCount() > 0) {
             text.append("  endpoint  ").append(String.join(", ", cluster.getEndpointsList()));
             if (cluster.hasVirtualIp()) {

@@ -300,7 +300,7 @@ public final class Operators {
         if (removed) {
             throw Answers.refusal(
                     Status.PERMISSION_DENIED,
-                    "cannot remove the operator: your own operator %s has been removed"
+                    "cannot remove the operator: you (%s) have just been removed by another admin"
                             .formatted(actor.name()));
         }
     }

@@ -32,7 +32,8 @@ final class Transfers {
         old.forEach(it ->
                 it.breakOff(
                         Status.RESOURCE_EXHAUSTED,
-                        "this host has started %d newer transfers".formatted(MOST)));
+                        "the transfer was closed because this host has started %d newer transfers"
+                                .formatted(MOST)));
     }
 
     void remove(HostId host, Transfer stream) {

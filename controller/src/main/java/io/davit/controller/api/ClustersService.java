@@ -300,9 +300,8 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
         if (found.size() != 1) {
             throw Answers.refusal(
                     Status.INVALID_ARGUMENT,
-                    "cannot remove hosts of "
-                            + (found.isEmpty() ? "no cluster" : String.join(" and ", found))
-                            + " in one command; specify hosts of exactly one cluster");
+                    "cannot remove the hosts: expected hosts of exactly one cluster, but found "
+                            + (found.isEmpty() ? "no cluster" : String.join(" and ", found)));
         }
         return found.first();
     }

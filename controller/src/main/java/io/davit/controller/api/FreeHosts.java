@@ -64,7 +64,8 @@ final class FreeHosts {
                                 .formatted(
                                         found.getFirst().description().hostname(),
                                         shown(found.getFirst()))
-                        : "%d hosts with this name are not in a cluster".formatted(found.size());
+                        : "%d hosts match this name; none of them is in a cluster"
+                                .formatted(found.size());
         return WhyResponse.newBuilder()
                 .setSubject("host " + subject)
                 .setSummary(summary)

@@ -204,7 +204,7 @@ public final class Renewals {
             throw refused(
                     Status.UNAVAILABLE,
                     id,
-                    "another machine with this identity may still be running; retry %d minutes after that machine was last seen or the controller started"
+                    "another machine with this identity may still be running; retry when that machine has been offline, and the controller has been running, for %d minutes"
                             .formatted(QUIET.toMinutes()));
         }
     }

@@ -196,7 +196,7 @@ public final class Executor {
                 .forEach(it ->
                         causes.add(
                                 Blocker.of(
-                                        "a step that returns a host to service did not finish: %s: %s"
+                                        "a step that uncordons a node or re-enables a server in the load balancer did not finish: %s: %s"
                                                 .formatted(it.step().id(), it.detail()),
                                         "when the host is back online, run `davit operations resume %s` or `davit apply`"
                                                 .formatted(operation.id()))));

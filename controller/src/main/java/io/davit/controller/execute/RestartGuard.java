@@ -139,7 +139,7 @@ final class RestartGuard {
         return down.map(it ->
                 new StepOutcome.Retry(
                         READING,
-                        "no other %s host is restarted while %s".formatted(role.text(), it)));
+                        "cannot restart another %s host while %s".formatted(role.text(), it)));
     }
 
     private Optional<StepOutcome> forbidsRestart(

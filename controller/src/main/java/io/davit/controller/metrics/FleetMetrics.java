@@ -64,9 +64,9 @@ final class FleetMetrics {
     static final Metric OLD_VERSION =
             Metric.of(
                     "davit_cluster_version_outdated",
-                    "Present if a cluster component lacks fixes. The label why is unsupported,"
-                            + " known-holes (known vulnerabilities) or newer-patch. Absent if no"
-                            + " problem is known or no release information is available.",
+                    "Present if a cluster component lacks fixes. The value of the label `why` is"
+                        + " unsupported, known-holes (known vulnerabilities) or newer-patch. Absent"
+                        + " if no problem is known or no release information is available.",
                     "cluster",
                     "program",
                     "why");

@@ -135,7 +135,7 @@ final class K3sUpgradeRules {
                         .mapToObj(minor -> new K3sMinor(wanted.major(), minor).toString())
                         .toList();
         return Blocker.of(
-                "K3s must be upgraded one minor version at a time: between %s (running on %s) and %s there %s %s"
+                "K3s must be upgraded one minor version at a time: cannot go directly from %s (running on %s) to %s, because there %s %s in between"
                         .formatted(
                                 oldest,
                                 server,

@@ -144,8 +144,7 @@ final class Replacements {
     private static String known(HostSpec spec) {
         String ofApi = spec.has(Role.ETCD) ? "all Kubernetes API data" : "";
         if (spec.has(Role.CONTROL_PLANE)) {
-            return ofApi
-                    + (ofApi.isEmpty() ? "" : ofApi + ", ")
+            return (ofApi.isEmpty() ? "" : ofApi + ", ")
                     + "the cluster's tokens and an etcd certificate";
         }
         return spec.has(Role.ETCD)

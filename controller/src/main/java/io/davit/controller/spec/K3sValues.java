@@ -145,7 +145,10 @@ final class K3sValues {
                             + Nearest.hint(text, CHOICES.get(key)),
                     "one of " + String.join(", ", CHOICES.get(key)));
         } else if (key.equals("secrets-encryption") && !goTruth(text).orElse(false)) {
-            add(value, "secrets are always encrypted", "remove it, or write true");
+            add(
+                    value,
+                    "Secret encryption cannot be disabled: Davit always enables it",
+                    "remove it, or write true");
         } else if (key.equals("cluster-domain") && !Names.isDnsName(text)) {
             add(value, shown + " is not a DNS name", "write it like cluster.local");
         } else if (key.equals("disable")) {

@@ -243,7 +243,7 @@ public sealed interface Finding {
 
         @Override
         public String text() {
-            return "operation %s is %s since %s"
+            return "operation %s: %s (since %s)"
                     .formatted(operation, how, since.truncatedTo(ChronoUnit.SECONDS));
         }
 

@@ -32,7 +32,7 @@ class SafePathTest {
         assertThat(read(SafePath.of(named, folder -> true))).isEqualTo("text");
         assertThatThrownBy(() -> read(SafePath.of(named, folder -> !folder.equals(directory))))
                 .isInstanceOf(OpenFolder.LinkRefusedException.class)
-                .hasMessageContaining(directory.resolve("c") + " is a link");
+                .hasMessageContaining(directory.resolve("c") + " is a symbolic link");
         assertThatThrownBy(() -> read(SafePath.of(named, folder -> !folder.equals(real))))
                 .isInstanceOf(java.io.IOException.class);
     }

@@ -103,7 +103,7 @@ class KubeconfigFileTest {
 
         assertThatThrownBy(() -> asRoot(link).look())
                 .isInstanceOf(LinkRefusedException.class)
-                .hasMessageContaining(link + " is a link");
+                .hasMessageContaining(link + " is a symbolic link");
         assertThatThrownBy(() -> asRoot(link).replace(old -> new Content<>("new", old)))
                 .isInstanceOf(LinkRefusedException.class);
 
@@ -122,7 +122,7 @@ class KubeconfigFileTest {
         assertThatThrownBy(() ->
                         asRoot(link.resolve("config")).replace(old -> new Content<>("new", old)))
                 .isInstanceOf(LinkRefusedException.class)
-                .hasMessageContaining(link + " is a link");
+                .hasMessageContaining(link + " is a symbolic link");
 
         try (var files = Files.list(elsewhere)) {
             assertThat(files).isEmpty();

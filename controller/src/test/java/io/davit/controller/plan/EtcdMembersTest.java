@@ -354,8 +354,8 @@ class EtcdMembersTest {
                 .anySatisfy(it -> {
                     assertThat(it.cause())
                             .startsWith(
-                                    "etcd has no quorum: of the members e1, e2, e3, only e1 is"
-                                            + " available, and 2 are required");
+                                    "etcd has no quorum: its members are e1, e2, e3; only e1 is"
+                                            + " available, but 2 are required");
                     assertThat(it.remedy()).contains("restore a snapshot");
                 });
         assertThat(ids(plan)).noneMatch(it -> it.contains("/etcd/join") || it.endsWith("/leaves"));

@@ -152,6 +152,6 @@ final class EtcdConfigValidator implements Validator {
     }
 
     private static IllegalArgumentException wrong(String key, String why, String value) {
-        return wrong(key, "\"" + Names.printable(value) + "\", but " + why);
+        return wrong(key, "invalid value \"" + Names.printable(value) + "\"; " + why);
     }
 }

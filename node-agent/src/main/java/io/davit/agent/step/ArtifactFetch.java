@@ -45,7 +45,7 @@ final class ArtifactFetch {
             case FileFetch.Fetched() -> {}
             case FileFetch.Overdue(String got) ->
                     throw StepEnded.failed(
-                            "cannot fetch %s: %s in %d s"
+                            "cannot fetch %s: the download timed out; %s in %d s"
                                     .formatted(what, got, work.deadline().toSeconds()));
             case FileFetch.BrokeOff(String cause) ->
                     throw StepEnded.retry(

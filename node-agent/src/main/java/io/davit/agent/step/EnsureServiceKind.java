@@ -280,7 +280,7 @@ final class EnsureServiceKind implements StepKind {
         unplanned.removeAll(ensure.getRestartBecauseList());
         if (!unplanned.isEmpty()) {
             throw StepEnded.stale(
-                    "%s would be restarted for %s, which was not in the plan"
+                    "%s needs a restart because of changes to %s, but the plan did not include these changes"
                             .formatted(unit.name(), String.join(", ", unplanned)));
         }
     }

@@ -229,7 +229,7 @@ final class NodeDrain {
                                         .limit(5)
                                         .map(e -> e.getKey() + " is blocked by " + e.getValue())
                                         .toList());
-        return "%d Pods are left, %s: %s%s"
+        return "%d Pods remain (%s): %s%s"
                 .formatted(left.size(), few(left), held, refused.size() > 5 ? " …" : "");
     }
 

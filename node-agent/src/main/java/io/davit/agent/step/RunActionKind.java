@@ -52,11 +52,14 @@ final class RunActionKind implements StepKind {
             return Comparison.Different.of("would run a Job and wait for it to finish", List.of());
         }
         if (action instanceof Action.BootstrapTask) {
-            return Comparison.Different.of("would call the K3s datastore", List.of());
+            return Comparison.Different.of(
+                    "would update the K3s bootstrap data in etcd", List.of());
         }
         if (action instanceof Action.EtcdTask) {
             return Comparison.Different.of(
-                    "would call etcd through the member on this host", List.of());
+                    "would change the etcd membership or downgrade state, using the member on this"
+                            + " host",
+                    List.of());
         }
         return new Comparison.Unclear(
                 "the effect of action " + action.name() + " cannot be checked in advance");

@@ -88,7 +88,7 @@ final class StepRunner {
             throws StepEnded, IOException, InterruptedException {
         if (kind.check(step, profile, host) instanceof Comparison.Different still) {
             throw StepEnded.failed(
-                    "cannot verify %s: after the step ran, a second run still %s"
+                    "cannot %s: the step ran, but its change is not in effect (a second run %s)"
                             .formatted(doing(step), still.change()));
         }
     }

@@ -189,7 +189,7 @@ public final class AgentUpgrade implements SelfUpgrade {
         }
         return DavitVersion.isBuild(order.getBuild()) && order.getBuild().startsWith(version + "-")
                 ? Optional.empty()
-                : wrong("build", order.getBuild(), version + "- and 12 hex digits");
+                : wrong("build", order.getBuild(), version + "- followed by 12 hex digits");
     }
 
     private static Optional<String> wrong(String what, String is, String wanted) {

@@ -117,7 +117,9 @@ final class InstalledBuilds {
             case FileFetch.Fetched() -> part;
             case FileFetch.Overdue(String got) ->
                     throw new RefusedException(
-                            "busy", "%s in %d min".formatted(got, LONGEST_FETCH.toMinutes()));
+                            "busy",
+                            "the download of the build timed out: %s in %d min"
+                                    .formatted(got, LONGEST_FETCH.toMinutes()));
             case FileFetch.BrokeOff(String cause) ->
                     throw new RefusedException("busy", "cannot download the build: " + cause);
             case FileFetch.Wrong(String actual) ->

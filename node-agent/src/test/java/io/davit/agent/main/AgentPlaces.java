@@ -26,7 +26,8 @@ public final class AgentPlaces {
         places.put(AgentConfig.DEFAULT_TOKEN_FILE, "the join token, until the host is enrolled");
         places.put(
                 CREDENTIALS + "davit-token",
-                "the systemd credential `davit-token`: a join token, if that file does not exist");
+                "the systemd credential `davit-token`: a join token, used if `/etc/davit/token`"
+                        + " does not exist");
         places.put(
                 CommandLine.DEFAULT_STATE + "/",
                 "the host's key and certificate, the journal of steps, and the list of installed"

@@ -68,8 +68,8 @@ final class EnsureServiceTest {
 
         assertThat(harness.one(service(true, false)).getFailed().getWhy())
                 .isEqualTo(
-                        "the plan is out of date: etcd would be restarted for etcd.config, which"
-                                + " was not in the plan");
+                        "the plan is out of date: etcd needs a restart because of changes to"
+                                + " etcd.config, but the plan did not include these changes");
         assertThat(harness.host.systemd().calls()).doesNotContain("restart etcd");
     }
 

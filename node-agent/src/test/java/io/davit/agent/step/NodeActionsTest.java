@@ -409,7 +409,7 @@ class NodeActionsTest {
         var outcome = drain(false);
 
         assertThat(outcome.getBlocked().getWhy())
-                .contains("cannot drain w1 within 60 s: 1 Pods are left, default/web-2")
+                .contains("cannot drain w1 within 60 s: 1 Pods remain (default/web-2)")
                 .contains("blocked by PodDisruptionBudget web");
         assertThat(outcome.getBlocked().getRemedy()).contains("--force-drain");
         assertThat(server.pods).containsOnlyKeys("default/web-2");
@@ -425,7 +425,7 @@ class NodeActionsTest {
         var outcome = drain(false);
 
         assertThat(outcome.getRetry().getWhy())
-                .startsWith("cancelled: 1 Pods are left, default/web-2")
+                .startsWith("cancelled: 1 Pods remain (default/web-2)")
                 .contains("blocked by PodDisruptionBudget web");
         assertThat(server.evictions).as("asked before it was cancelled").isEqualTo(1);
         assertThat(server.mark).isEqualTo("prod");

@@ -90,7 +90,7 @@ final class StartedWithTest {
 
         assertThat(startedWith("etcd.config")).isEqualTo(digest(EDITED));
         assertThat(harness.one(service(true, false)).getFailed().getWhy())
-                .contains("would be restarted for etcd.config");
+                .contains("needs a restart because of changes to etcd.config");
         assertThat(harness.one(service(true, false, "etcd.config")).getChanged().getWhat())
                 .isEqualTo("restarted etcd");
         assertThat(startedWith("etcd.config")).isEqualTo(digest(WANTED));
@@ -105,7 +105,7 @@ final class StartedWithTest {
 
         assertThat(startedWith("etcd.config")).isEqualTo("unknown");
         assertThat(harness.one(service(true, false)).getFailed().getWhy())
-                .contains("would be restarted for etcd.config");
+                .contains("needs a restart because of changes to etcd.config");
     }
 
     @Test

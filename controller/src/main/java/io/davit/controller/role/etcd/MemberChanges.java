@@ -123,7 +123,7 @@ final class MemberChanges {
         missing.removeAll(able);
         return Optional.of(
                 Blocker.of(
-                                "etcd has no quorum: of the members %s, %s %s available, and %d %s required"
+                                "etcd has no quorum: its members are %s; %s %s available, but %d %s required"
                                         .formatted(
                                                 EtcdState.names(members),
                                                 able.isEmpty()

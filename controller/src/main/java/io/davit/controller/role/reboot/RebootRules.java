@@ -77,7 +77,7 @@ final class RebootRules {
                 draft.block(
                         Blocker.of(
                                         "the host is unhealthy" + rule,
-                                        "run `davit why %s` for details; apply first to start its services, or reboot only this host"
+                                        "run `davit why %s` for details; run `davit apply` first to start the host's services, or reboot only this host"
                                                 .formatted(down.name()))
                                 .at(down.name(), role.text()));
             } else {
