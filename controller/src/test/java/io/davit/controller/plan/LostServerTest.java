@@ -40,6 +40,21 @@ class LostServerTest {
     }
 
     @Test
+    void theBlockerListsEachSecretOfAnEvictedServerAndEtcdMemberOnce() {
+        var bench = new Bench(Specs.of(3, 3, 1, true), 1);
+        assertThat(bench.run(bench.plan(), ALL)).isEmpty();
+        String name = bench.spec.cluster().hosts().getFirst().name();
+        bench.fleet.evict(bench.id(name));
+        bench.bindings = bench.bindings.replacing(Set.of(name));
+
+        assertThat(bench.plan().blockers())
+                .extracting(Blocker::cause)
+                .contains(
+                        "its machine was evicted and still has all Kubernetes API data, the"
+                                + " cluster's tokens and an etcd certificate");
+    }
+
+    @Test
     void allThatItKnewChangesAndOnlyThenItIsGone() {
         var bench = evicted(Specs.ha());
         int starts = bench.fleet.totalStarts();
