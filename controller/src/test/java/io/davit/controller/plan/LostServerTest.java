@@ -45,6 +45,7 @@ class LostServerTest {
         assertThat(bench.run(bench.plan(), ALL)).isEmpty();
         String name = bench.spec.cluster().hosts().getFirst().name();
         bench.fleet.evict(bench.id(name));
+        bench.fleet.connected(bench.id(name), false);
         bench.bindings = bench.bindings.replacing(Set.of(name));
 
         assertThat(bench.plan().blockers())
