@@ -51,8 +51,8 @@ class LostServerTest {
         assertThat(bench.plan().blockers())
                 .extracting(Blocker::cause)
                 .contains(
-                        "its machine was evicted and still has all Kubernetes API data, the"
-                                + " cluster's tokens and an etcd certificate");
+                        "cannot replace the host: its machine was evicted and still has all"
+                            + " Kubernetes API data, the cluster's tokens and an etcd certificate");
     }
 
     @Test
