@@ -82,8 +82,8 @@ final class Hints {
         },
         {
             "hosts remove --dry-run",
-            "run davit hosts to see the hosts; without --yes, the removal of pool members asks"
-                    + " first, but a removal by ID is immediate"
+            "run davit hosts to see the hosts. Removing pool members asks for confirmation unless"
+                    + " you add --yes; removing a host by ID does not ask"
         },
         {"adopt --dry-run", "run davit adopt without --confirm, which changes nothing"},
         {"init --dry-run", "run davit doctor controller, which checks this machine"},

@@ -193,9 +193,9 @@ final class HostsCommand implements Callable<Integer> {
             name = "readmit",
             description = {
                 "Readmit hosts whose certificates expired long ago.",
-                "Use this for hosts that were powered off until more than 90 days after their"
-                        + " certificates expired. Each host keeps its name and roles. Removed and"
-                        + " evicted hosts are not readmitted."
+                "Use this for hosts that were powered off for so long that their certificates"
+                    + " expired more than 90 days ago. Each host keeps its name and roles. Removed"
+                    + " and evicted hosts are not readmitted."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit hosts readmit", "  davit hosts readmit --ttl 12h"})
@@ -225,7 +225,7 @@ final class HostsCommand implements Callable<Integer> {
                     answer,
                     () ->
                             out.line(
-                                    "%d hosts have an expired certificate; each reconnects within minutes after it is powered on; this permission expires %s"
+                                    "%d hosts have an expired certificate and may now reconnect; each does so within minutes after it is powered on. The permission to reconnect expires %s"
                                             .formatted(
                                                     answer.getEnded(),
                                                     Times.relative(

@@ -132,7 +132,7 @@ final class KubeconfigCommand implements Callable<Integer> {
             throw new CliException(
                     ExitCode.USAGE,
                     "cannot combine --out (-f) with --merge",
-                    "use --file to replace a file, or --merge to keep its other entries");
+                    "use --out to replace a file, or --merge to keep its other entries");
         }
         Output out = output.out();
         KubeconfigResponse answer;

@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "plan",
         description =
-                "Show what apply would change. The plan starts with downtime and data loss, and"
-                        + " then lists the changes by role. Changes nothing.",
+                "Show what apply would change. The output first lists any downtime and data loss,"
+                        + " and then the changes by role. Changes nothing.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  davit plan -f cluster.yaml",

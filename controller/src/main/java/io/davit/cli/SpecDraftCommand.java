@@ -75,7 +75,8 @@ final class SpecDraftCommand implements Callable<Integer> {
         if (available.isEmpty()) {
             throw new CliException(
                     ExitCode.FAILED,
-                    "cannot draft a spec: no host is approved, connected and in no cluster",
+                    "cannot draft a spec: no host is available; a host must be approved, connected"
+                            + " and not yet in a cluster",
                     "run `davit hosts` to check the hosts, or `davit spec example` to start without"
                             + " hosts");
         }

@@ -159,7 +159,7 @@ public final class AdoptionService extends AdoptionGrpc.AdoptionImplBase {
                 .setProblem(
                         believed(obeyed.orElse(0), mark)
                                 ? ""
-                                : "the host's epoch is implausible (more than %d above the backup's epoch); run `davit-agent epoch --reset` on that host"
+                                : "the host reports an implausible epoch (the counter of controller starts), more than %d above the backup's epoch; run `davit-agent epoch --reset` on that host"
                                         .formatted(MOST_ABOVE))
                 .build();
     }

@@ -171,7 +171,8 @@ public final class AuditChain {
     private static Optional<String> missing(Head head, Checkpoint last) {
         if (last.sequence() == 0) {
             return Optional.of(
-                    "the audit trail is empty, although every controller starts with some rows");
+                    "the audit log is empty, so its rows were deleted: even a new controller has"
+                            + " some rows");
         }
         return head.sequence() == last.sequence() && head.mac().equals(last.mac())
                 ? Optional.empty()
@@ -191,7 +192,7 @@ public final class AuditChain {
                         .isPresent()
                 ? Optional.empty()
                 : Optional.of(
-                        "audit row %d does not match the checkpoint: this is a different audit trail, or it was restored from an earlier backup"
+                        "audit row %d does not match the checkpoint: this is a different audit log, or it was restored from an earlier backup"
                                 .formatted(told.sequence()));
     }
 

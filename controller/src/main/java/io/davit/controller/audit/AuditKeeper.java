@@ -81,9 +81,9 @@ public final class AuditKeeper {
         fault.ifPresentOrElse(
                 why ->
                         LOG.error(
-                                "the audit trail was not pruned because it failed verification: {}",
+                                "the audit log was not pruned because it failed verification: {}",
                                 why),
-                () -> LOG.info("pruned the audit trail up to row {}", last));
+                () -> LOG.info("pruned the audit log up to row {}", last));
         return fault.isEmpty();
     }
 }

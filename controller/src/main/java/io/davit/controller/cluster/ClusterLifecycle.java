@@ -317,8 +317,9 @@ public final class ClusterLifecycle {
         LeastVersions approved = approval.leastVersions();
         if (!clusters.owedVersions(wanted.record()).atLeast(approved).equals(approved)) {
             warnings.add(
-                    "an evicted machine still has the cluster's credentials; they are rotated in"
-                            + " the first apply that finds all servers and etcd members online");
+                    "a machine that was revoked with `davit hosts evict` still has the cluster's"
+                        + " credentials; they are rotated in the first apply that finds all servers"
+                        + " and etcd members online");
         }
         return warnings;
     }

@@ -24,12 +24,12 @@ public record StandIn(String host, String address, String formerly, Instant sinc
 
     /** What a person is to do, in one line. */
     public String request() {
-        return "set address: %s for host %s in your spec, instead of %s"
+        return "in your spec, set address: %s for host %s (the old address is %s)"
                 .formatted(address, host, formerly);
     }
 
     /** What has happened, in one line. */
     public String text() {
-        return "the spare machine %s replaced %s at %s".formatted(address, host, since);
+        return "the spare machine at %s replaced host %s at %s".formatted(address, host, since);
     }
 }

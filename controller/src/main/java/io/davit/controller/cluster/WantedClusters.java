@@ -85,7 +85,7 @@ public final class WantedClusters {
                         read.problems().stream()
                                 .map(it ->
                                         it.saying(
-                                                "at an intermediate version: %s (the upgrade installs %s on all hosts first)"
+                                                "%s (the upgrade must first install the intermediate version %s on all hosts)"
                                                         .formatted(it.message(), step.k3s())))
                                 .toList());
             }

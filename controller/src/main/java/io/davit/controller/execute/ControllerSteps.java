@@ -237,7 +237,9 @@ final class ControllerSteps {
             return record;
         }
         if (times != mark.snapshot().after().times() - 1) {
-            throw new StaleException("the cluster's restore count is now %d".formatted(times));
+            throw new StaleException(
+                    "the cluster has been restored from a snapshot %d times, which is not the number that the plan expected"
+                            .formatted(times));
         }
         return record.restored(mark.etcd(), mark.snapshot());
     }

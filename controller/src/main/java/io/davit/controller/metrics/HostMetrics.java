@@ -100,7 +100,8 @@ final class HostMetrics {
     static final Metric CERTIFICATE =
             Metric.of(
                     "davit_host_certificate_not_after_timestamp_seconds",
-                    "Expiry time of the certificate named by the label slot, as a Unix timestamp.",
+                    "Expiry time of a certificate, as a Unix timestamp. The label `slot` names the"
+                            + " certificate.",
                     "role",
                     "slot");
     static final Metric REPORT_AGE =

@@ -118,7 +118,7 @@ final class EtcdUpgradeRules {
                     between.get().toString());
         }
         return Blocker.of(
-                        "cannot downgrade etcd to %s: %s runs %s, and no member still runs %s"
+                        "cannot downgrade etcd to %s: %s runs %s, and a downgrade is possible only while a member still runs %s"
                                 .formatted(wanted, member, newest, wanted),
                         "set etcd.version: %s in the spec; to roll back to an older version and its data, run `davit etcd restore SNAPSHOT --with-versions`"
                                 .formatted(newest))

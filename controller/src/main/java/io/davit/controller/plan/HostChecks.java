@@ -39,8 +39,8 @@ final class HostChecks {
                 if (host.isEvicted()) {
                     draft.warn(
                             host.name()
-                                    + ": the machine was evicted but still has the cluster's"
-                                    + " credentials; "
+                                    + ": the machine was revoked with `davit hosts evict` but still"
+                                    + " has the cluster's credentials; "
                                     + nextStep(host));
                 }
                 host.senseless()

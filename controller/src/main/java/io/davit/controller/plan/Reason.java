@@ -30,7 +30,7 @@ public record Reason(Why why, String note) {
         ORDER("required by the order of steps"),
         LEFT_SPEC("removed from the spec"),
         REPLACED("left over from the replaced machine"),
-        GIVEN_UP("known to a force-removed host"),
+        GIVEN_UP("a force-removed host still has the old credentials"),
         ASKED("requested");
 
         private final String text;

@@ -150,13 +150,13 @@ final class SnapshotRestore {
                             "bring at least one control-plane host back online"));
         }
         draft.warn(
-                "everything written to this cluster's API since %s is lost (snapshot %s); to keep a copy, take a new snapshot first, then check that retention has not deleted this one"
+                "everything written to this cluster's API since %s is lost (snapshot %s); to keep a copy, take a new snapshot first. A new snapshot can cause the oldest one to be deleted, so check that the snapshot to restore still exists"
                         .formatted(snapshot.takenAt(), snapshot.name()));
         if (bound.record().restored().times() > 0) {
             draft.warn(
-                    "the data that the etcd members kept from before the previous restore is"
-                            + " deleted; if you may need it, first copy the old directories out of"
-                            + " /var/lib/etcd");
+                    "the etcd members still have the old data directories that the previous restore"
+                        + " replaced, and this restore deletes them; if you may need them, first"
+                        + " copy them out of /var/lib/etcd");
         }
         newest.ifPresent(version ->
                 draft.warn(

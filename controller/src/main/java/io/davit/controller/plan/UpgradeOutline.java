@@ -267,9 +267,9 @@ final class UpgradeOutline {
         }
         String before =
                 servers.isEmpty()
-                        ? "until the last etcd member restarts, set etcd.version: "
+                        ? "if the last etcd member has not restarted yet, set etcd.version: "
                                 + running.etcd(members.getFirst()).map(Object::toString).orElse("")
-                        : "until %s restarts, set k3s.version: %s"
+                        : "if %s has not restarted yet, set k3s.version: %s"
                                 .formatted(
                                         servers.getFirst().name(),
                                         running.k3s(servers.getFirst())
@@ -278,7 +278,7 @@ final class UpgradeOutline {
         lines.add(
                 "rollback: "
                         + before
-                        + " again and apply; after that, use `davit etcd restore --with-versions`,"
+                        + " again and apply; otherwise use `davit etcd restore --with-versions`,"
                         + " which loses the data written after the snapshot");
     }
 }

@@ -101,10 +101,10 @@ final class DrainLook {
                                                                 first.wanted(),
                                                                 first.pods(),
                                                                 names),
-                                                "add a replica or change the budget (unless an"
-                                                        + " operator does that when the node is"
-                                                        + " cordoned), or delete the Pods with"
-                                                        + " --force-drain")
+                                                "add a replica or change the budget (unless a"
+                                                    + " Kubernetes operator does that when the node"
+                                                    + " is cordoned), or delete the Pods with"
+                                                    + " --force-drain")
                                         .at(node));
                     } else {
                         findings.tell(

@@ -81,7 +81,7 @@ final class UpgradeLook {
         resources.forEach((what, names) ->
                 findings.concern(
                         Blocker.of(
-                                        "clients have requested %s of %s"
+                                        "clients have requested %s from the API %s"
                                                 .formatted(String.join(", ", names), what),
                                         "update these clients (such as old operators, charts or"
                                                 + " pipelines), or they will fail; see "

@@ -201,7 +201,7 @@ final class VolumeCheck {
                 if (canList(id)) {
                     return IN_API.read(agents, id, SERVER, PATIENCE);
                 }
-                error = "on the control-plane hosts " + OLD_AGENT;
+                error = "on the control-plane hosts, " + OLD_AGENT;
             } catch (PagedList.IncompleteException e) {
                 error = String.valueOf(e.getMessage());
             }

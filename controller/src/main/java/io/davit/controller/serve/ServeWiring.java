@@ -123,7 +123,7 @@ public final class ServeWiring implements AutoCloseable {
                 TimeUnit.MINUTES);
 
         timer.scheduleWithFixedDelay(
-                () -> quietly("maintain the audit trail", foundation.audit()::look),
+                () -> quietly("maintain the audit log", foundation.audit()::look),
                 1,
                 5,
                 TimeUnit.MINUTES);

@@ -135,7 +135,7 @@ final class RegistriesReader {
                                 "rewrite",
                                 "K3s does not escape \\ and \" for containerd, which would then"
                                         + " ignore this registry's configuration",
-                                "write [.] for \\. and [0-9] for \\d");
+                                "write [.] instead of \\. and [0-9] instead of \\d");
                     } else if (wrong.isEmpty()) {
                         rewrites.put(pattern, replacement.value());
                     } else {

@@ -96,7 +96,8 @@ public record Survival(SortedSet<String> lost, List<Part> parts) {
     private static Part endpoint(ClusterSpec spec, Counts all, Counts lost, boolean api) {
         int balancers = all.of(Role.LOAD_BALANCER);
         if (balancers == 0) {
-            return new Part("endpoint", api, "the servers' own address");
+            return new Part(
+                    "endpoint", api, "no load balancer; clients connect directly to the servers");
         }
         int left = balancers - lost.of(Role.LOAD_BALANCER);
         String of = "%d of %d load balancers".formatted(left, balancers);

@@ -246,7 +246,11 @@ final class HostOrders {
         }
         says(host, mine, "waiting: " + not.why());
         if (timer.isOver(mine.busySince.get(), BUSY_LIMIT)) {
-            refused(host, not.why(), "when that has finished, run `davit agents upgrade` again");
+            refused(
+                    host,
+                    not.why(),
+                    "wait until the agent is no longer busy, then run `davit agents upgrade`"
+                            + " again");
         } else if (cancelled.get()) {
             refused(host, "the upgrade was cancelled before it started on this host", "");
         } else if (timer.isOver(mine.since, BUSY_PAUSE)) {

@@ -176,7 +176,7 @@ final class UpgradeRun {
                                 .map(host ->
                                         Blocker.of(
                                                         host.detail(),
-                                                        "when that has finished, run `davit agents"
+                                                        "fix the cause, then run `davit agents"
                                                                 + " upgrade` again")
                                                 .at(host.name()))
                                 .toList());

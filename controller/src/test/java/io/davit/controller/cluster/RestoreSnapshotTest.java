@@ -209,7 +209,9 @@ class RestoreSnapshotTest {
         bench.fleet().connected(id("e3"), false);
         var waiting = bench.planned(Specs.SMALL).plan();
         assertThat(waiting.refusals()).isEmpty();
-        assertThat(waiting.warnings()).anyMatch(it -> it.startsWith("an evicted machine still"));
+        assertThat(waiting.warnings())
+                .anyMatch(it ->
+                        it.startsWith("a machine that was revoked with `davit hosts evict` still"));
         bench.fleet().connected(id("e3"), true);
         material.rotateAgentToken("small", new AgentToken(2, Map.of()));
         material.serverCredentials("small", ServerCredentials.FIRST.next(Map.of()));

@@ -126,7 +126,7 @@ class StepwiseUpgradeTest {
                 .extracting(Problem::message)
                 .singleElement()
                 .asString()
-                .startsWith("at an intermediate version: K3s v1.28.4+k3s1 has no key");
+                .startsWith("K3s v1.28.4+k3s1 has no key");
         assertThat(versions()).containsExactly("v1.27.1+k3s1");
     }
 

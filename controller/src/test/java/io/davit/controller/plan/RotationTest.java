@@ -138,7 +138,7 @@ class RotationTest {
         assertThat(step(plan, "w1/worker/file.worker.token").reason().toString())
                 .contains("agent token rotated because w2 was force-removed");
         assertThat(step(plan, STEP).reason().toString())
-                .contains("known to a force-removed host: w2");
+                .contains("a force-removed host still has the old credentials: w2");
     }
 
     @Test

@@ -273,7 +273,7 @@ class ServerRotationTest {
         bench.accept(new ValidSpec(Specs.withHosts(bench.spec.cluster(), hosts), 2));
         var plan = bench.plan();
         assertThat(step(plan, Planner.SERVER_CREDENTIALS).reason().toString())
-                .isEqualTo("known to a force-removed host: e2");
+                .isEqualTo("a force-removed host still has the old credentials: e2");
         assertThat(step(plan, "e1/etcd/service.etcd").reason().toString())
                 .contains("server credentials rotated because e2 was force-removed");
         assertThat(step(plan, "e1/etcd/service.etcd").dependsOn()).contains("e2/etcd/left");

@@ -265,7 +265,7 @@ class UpgradeRulesTest {
                                                 "validatingadmissionpolicies",
                                                 "1.34")),
                         "s2",
-                        "clients have requested validatingadmissionpolicies of"
+                        "clients have requested validatingadmissionpolicies from the API"
                                 + " admissionregistration.k8s.io/v1beta1 since K3s started on this"
                                 + " server, and Kubernetes 1.34 no longer serves that API",
                         "deprecation-guide"),

@@ -154,9 +154,9 @@ class UpgradeTest {
                         "  4. restart workers: w1 first; if it is healthy, then w2, w3",
                         "estimated time after the downloads: about 2 minutes",
                         "stays available: running containers and the Kubernetes API",
-                        "rollback: until s1 restarts, set k3s.version: v1.33.2+k3s1 again and"
-                            + " apply; after that, use `davit etcd restore --with-versions`, which"
-                            + " loses the data written after the snapshot");
+                        "rollback: if s1 has not restarted yet, set k3s.version: v1.33.2+k3s1 again"
+                                + " and apply; otherwise use `davit etcd restore --with-versions`,"
+                                + " which loses the data written after the snapshot");
         assertThat(bench.run(bench.plan(), ids(bench.plan()).indexOf("s1/control-plane/await")))
                 .isEmpty();
         assertThat(bench.plan().outline())

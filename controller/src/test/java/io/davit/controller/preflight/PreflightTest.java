@@ -73,9 +73,10 @@ final class PreflightTest {
                                         org.assertj.core.groups.Tuple.tuple(
                                                 server,
                                                 "clients have requested deviceclasses,"
-                                                    + " resourceclaims of resource.k8s.io/v1beta1"
-                                                    + " since K3s started on this server, and"
-                                                    + " Kubernetes 1.34 no longer serves that API"))
+                                                    + " resourceclaims from the API"
+                                                    + " resource.k8s.io/v1beta1 since K3s started"
+                                                    + " on this server, and Kubernetes 1.34 no"
+                                                    + " longer serves that API"))
                                 .toList());
         assertThat(plan.digest()).isEqualTo(bench.plan().digest());
     }

@@ -217,11 +217,12 @@ class ClusterConditionTest {
                 .singleElement()
                 .satisfies(it -> {
                     assertThat(it.host()).isEqualTo("w2");
-                    assertThat(it.text()).startsWith("the spare machine 198.18.0.50 replaced w2");
+                    assertThat(it.text())
+                            .startsWith("the spare machine at 198.18.0.50 replaced host w2");
                     assertThat(it.remedy())
                             .startsWith(
-                                    "set address: 198.18.0.50 for host w2 in your spec, instead of"
-                                            + " 198.18.0.16; until then");
+                                    "in your spec, set address: 198.18.0.50 for host w2 (the old"
+                                            + " address is 198.18.0.16); until then");
                 });
         assertThat(condition.health()).isEqualTo(Health.HEALTHY);
     }

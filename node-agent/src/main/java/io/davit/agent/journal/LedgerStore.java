@@ -32,9 +32,19 @@ public final class LedgerStore {
         try {
             return new LedgerStore(file, LedgerText.read(Json.read(Files.readAllBytes(file))));
         } catch (JacksonException e) {
-            throw new IOException("cannot read ledger " + file + ": " + e.getOriginalMessage(), e);
+            throw new IOException(
+                    "cannot read ledger "
+                            + file
+                            + " (the list of what Davit installed on this host): "
+                            + e.getOriginalMessage(),
+                    e);
         } catch (IllegalArgumentException e) {
-            throw new IOException("cannot read ledger " + file + ": " + e.getMessage(), e);
+            throw new IOException(
+                    "cannot read ledger "
+                            + file
+                            + " (the list of what Davit installed on this host): "
+                            + e.getMessage(),
+                    e);
         }
     }
 

@@ -175,7 +175,9 @@ public final class AgentMain {
         } catch (IOException e) {
             return print(
                     System.err,
-                    "davit-agent: cannot reset the epoch: " + e.getMessage(),
+                    "davit-agent: cannot reset the stored epoch (the counter of controller starts):"
+                            + " "
+                            + e.getMessage(),
                     CANNOT_WORK);
         }
     }

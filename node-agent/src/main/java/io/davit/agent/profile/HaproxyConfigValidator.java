@@ -226,14 +226,14 @@ final class HaproxyConfigValidator implements Validator {
         for (int i = 0; i < words.size(); i++) {
             String word = words.get(i);
             Integer values = SERVER_WORDS.get(word);
-            need(values != null, refused(word) + " of a server");
+            need(values != null, refused(word) + " in a server line");
             if (values != null && values > 0) {
                 need(i + values < words.size(), word + " needs a value");
                 String value = words.get(i + 1);
                 String fixed = FIXED.get(word);
                 need(
                         fixed == null ? !value.contains("/") : value.equals(fixed),
-                        word + " is " + Names.printable(value));
+                        word + " must not be " + Names.printable(value));
                 i += values;
             }
         }

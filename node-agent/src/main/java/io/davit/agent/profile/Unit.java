@@ -171,7 +171,7 @@ public record Unit(
                             : values.get(parameter.name());
             if (value == null || !parameter.grammar().matcher(value).matches()) {
                 throw new IllegalArgumentException(
-                        "parameter %s of unit %s is %s; expected %s"
+                        "the controller sent an invalid setting for a systemd unit: parameter %s of unit %s is %s; expected %s"
                                 .formatted(
                                         parameter.name(),
                                         name,

@@ -69,7 +69,8 @@ final class BatchQueue {
             return refused(
                     batch,
                     "stale_epoch",
-                    "epoch 0 belongs to a controller in read-only adopt mode");
+                    "the controller was restored from a backup and is in read-only adopt mode"
+                            + " (epoch 0)");
         }
         if (obeyed.excludes(batch.getEpoch(), batch.getEpochId())) {
             return refused(batch, "other_controller", otherController(batch.getEpoch()));
@@ -78,7 +79,7 @@ final class BatchQueue {
             return refused(
                     batch,
                     "stale_epoch",
-                    "the request is outdated (epoch %d, operation %d): this agent has already accepted epoch %d, operation %d"
+                    "the request is outdated (epoch %d, operation %d): this agent has already accepted epoch %d, operation %d; the epoch increases each time the controller starts"
                             .formatted(
                                     batch.getEpoch(),
                                     batch.getOperationSequence(),
@@ -89,7 +90,7 @@ final class BatchQueue {
             return refused(
                     batch,
                     "epoch_jump",
-                    "the controller's epoch %d is more than %d above the agent's epoch %d"
+                    "the controller's epoch %d is more than %d above the agent's epoch %d; the epoch counts controller starts, so this jump is implausible"
                             .formatted(batch.getEpoch(), LARGEST_EPOCH_JUMP, obeyed.number()));
         }
         if (!broken.isEmpty()) {
@@ -217,10 +218,13 @@ final class BatchQueue {
     /** Nothing more is done until it can be written; the agent starts itself anew then. */
     synchronized void journalFailed(Exception cause) {
         broken =
-                "%s; the agent restarts when it can write its journal again"
+                "%s; the agent restarts when it can write its journal file again"
                         .formatted(cause.getMessage());
         notifyAll();
-        LOG.error("the agent runs no more steps until it can write its journal", cause);
+        LOG.error(
+                "the agent runs no more steps until it can write its journal file, in which it"
+                        + " records each step",
+                cause);
     }
 
     /** Nothing more is done until the agent is started again. */

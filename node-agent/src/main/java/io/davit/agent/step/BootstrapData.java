@@ -185,7 +185,7 @@ final class BootstrapData {
         return find(copies, password)
                 .orElseThrow(() ->
                         StepEnded.blocked(
-                                "%s cannot decrypt the K3s bootstrap data; under %s, etcd contains %s"
+                                "the token in %s cannot decrypt the K3s bootstrap data; under %s, etcd contains %s"
                                         .formatted(
                                                 token,
                                                 PREFIX,
@@ -213,7 +213,7 @@ final class BootstrapData {
             return open(copy.value(), password);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw StepEnded.failed(
-                    "cannot decrypt the K3s bootstrap data at %s, although it belongs to %s: %s"
+                    "cannot decrypt the K3s bootstrap data in the etcd key %s, although the key's name matches the token in %s: %s"
                             .formatted(copy.key(), token, e.getMessage()));
         }
     }

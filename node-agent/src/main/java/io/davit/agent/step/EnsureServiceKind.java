@@ -184,7 +184,7 @@ final class EnsureServiceKind implements StepKind {
         if (!UnitInputs.complete(unit, inputs)) {
             throw StepEnded.retry(
                     Duration.ofSeconds(5),
-                    "cannot compare the configuration of %s: the controller has not sent the key for secret digests yet"
+                    "cannot compare the configuration of %s yet: the controller has not sent the key that the agent needs to hash files that contain secrets"
                             .formatted(unit.name()));
         }
         for (Map.Entry<String, String> input : inputs.entrySet()) {

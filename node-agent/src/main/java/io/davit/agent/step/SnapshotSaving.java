@@ -158,7 +158,7 @@ final class SnapshotSaving {
                 || saved.revision() < from
                         && !etcd.isCompacted(endpoint, saved.revision(), READING)) {
             throw failed(
-                    "the snapshot has revision %d, but this member was at %d before the snapshot and at %d after it"
+                    "the snapshot has revision %d, which is outside the expected range: this member was at revision %d before the snapshot and at %d after it"
                             .formatted(saved.revision(), from, to));
         }
         if (saved.totalBytes() <= 0) {

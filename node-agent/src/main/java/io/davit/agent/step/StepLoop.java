@@ -122,7 +122,9 @@ final class StepLoop implements Runnable {
         Outcome outcome;
         var step = JournaledStep.read(intent);
         if (step.isEmpty()) {
-            outcome = StepEnded.failed("cannot read the journaled step").outcome();
+            outcome =
+                    StepEnded.failed("cannot read the step from the agent's journal file")
+                            .outcome();
         } else {
             awaitTransientUnit(key);
             outcome = runner.recover(step.get(), reader.journaledHost());
@@ -239,7 +241,7 @@ final class StepLoop implements Runnable {
         try {
             return Optional.of(StepResult.parseFrom(done.result()));
         } catch (InvalidProtocolBufferException e) {
-            LOG.error("cannot read the journaled result of {}", done.key());
+            LOG.error("cannot read the result of {} from the agent's journal file", done.key());
             return Optional.empty();
         }
     }

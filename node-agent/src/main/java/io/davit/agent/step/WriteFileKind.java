@@ -108,7 +108,7 @@ final class WriteFileKind implements StepKind {
                 .orElseThrow(() ->
                         StepEnded.retry(
                                 Duration.ofSeconds(5),
-                                "cannot compare %s: the controller has not sent the key for secret digests yet"
+                                "cannot compare %s yet: the controller has not sent the key that the agent needs to hash files that contain secrets"
                                         .formatted(slot.name())));
     }
 

@@ -71,7 +71,7 @@ public final class LoopbackKubeApi implements KubeApi {
                         deadline);
         if (lines.body().length() > MatchingLines.KEPT.bytes()) {
             throw MatchingLines.KEPT.exceededBy(
-                    "the text of the lines " + beginning + " in " + path);
+                    "the text of the lines that start with " + beginning + " in " + path);
         }
         return lines;
     }

@@ -142,13 +142,15 @@ public final class AgentUpgrade implements SelfUpgrade {
                 || !order.getEpochId().equals(engine.epochId())) {
             throw new RefusedException(
                     "stale_epoch",
-                    "the upgrade request has epoch %d, but this agent has accepted epoch %d"
+                    "the upgrade request is outdated: it has epoch %d, but this agent has accepted epoch %d; the epoch increases each time the controller starts"
                             .formatted(order.getEpoch(), engine.highestEpoch()));
         }
         if (build.isEmpty() || !system.systemd().unit(SWITCH).exists()) {
             throw new RefusedException(
                     "cannot",
-                    "cannot replace this agent: it was not installed with " + SWITCH,
+                    "cannot replace this agent: it was installed without the systemd unit "
+                            + SWITCH
+                            + ", which performs upgrades",
                     "run `install.sh --agent` from the newest archive on the host");
         }
         var fault = malformed(order);
@@ -255,7 +257,12 @@ public final class AgentUpgrade implements SelfUpgrade {
         }
         throw new RefusedException(
                 "cannot",
-                files.outcome().map(it -> it.getWhy()).orElse(SWITCH + " did nothing"),
+                files.outcome()
+                        .map(it -> it.getWhy())
+                        .orElse(
+                                SWITCH
+                                        + " finished without replacing the agent and reported no"
+                                        + " reason"),
                 "run `journalctl -u " + SWITCH + "` on the host for details");
     }
 

@@ -344,7 +344,9 @@ final class EngineTest {
                         BatchAnswer.Refused.class,
                         refused ->
                                 assertThat(refused.why())
-                                        .contains("restarts when it can write its journal again"));
+                                        .contains(
+                                                "restarts when it can write its journal file"
+                                                        + " again"));
     }
 
     @Test

@@ -230,7 +230,9 @@ final class WriteFileTest {
                         harness.one(write("control-plane", "control-plane.token", TOKEN, ""))
                                 .getRetry()
                                 .getWhy())
-                .contains("has not sent the key for secret digests yet");
+                .contains(
+                        "has not sent the key that the agent needs to hash files that contain"
+                                + " secrets");
         assertThat(harness.host.exists("/etc/rancher/k3s/token")).isFalse();
     }
 
