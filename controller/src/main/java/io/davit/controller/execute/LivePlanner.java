@@ -16,6 +16,7 @@ import io.davit.controller.plan.CredentialRotation;
 import io.davit.controller.plan.FirstServer;
 import io.davit.controller.plan.LeastVersions;
 import io.davit.controller.plan.Plan;
+import io.davit.controller.plan.PlanBuilder;
 import io.davit.controller.plan.PlanInput;
 import io.davit.controller.plan.Planner;
 import io.davit.controller.plan.RunningVersions;
@@ -101,7 +102,7 @@ public final class LivePlanner {
             throws InterruptedException {
         String cluster = spec.cluster().name();
         if (blobs.holds(cluster, wanted.name())) {
-            return Plan.nothing(cluster, spec.generation());
+            return PlanBuilder.empty(cluster, spec.generation());
         }
         var host = bindings.host(wanted.host()).map(Set::of).orElseGet(Set::of);
         return planner.plan(

@@ -66,7 +66,7 @@ final class Binder {
                 var host = new BoundHost(spec, observed.get());
                 hosts.put(spec.name(), host);
                 var given = input.bindings().roles().getOrDefault(spec.name(), List.of());
-                var lost = LostRoles.of(id.get(), given, input.record(), spec);
+                var lost = input.record().lostRoles(id.get(), given, spec);
                 if (!lost.isEmpty() && input.approval().touches(spec.name())) {
                     losing.put(spec.name(), LostRoles.on(host, lost));
                 }

@@ -120,4 +120,10 @@ public record BoundHost(HostSpec spec, ObservedHost observed) {
     public RoleInventory inventory(String role) {
         return observed.role(role);
     }
+
+    /** Returns true if K3s is installed, as a server or as a worker. */
+    boolean hasK3s() {
+        return inventory(Role.CONTROL_PLANE.text()).installed()
+                || inventory(Role.WORKER.text()).installed();
+    }
 }

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -95,6 +96,20 @@ public record ClusterRecord(
     }
 
     /**
+     * Returns the roles other than etcd that a host must lose: roles that it was given or has
+     * joined with, and that the new spec omits. The host's own report does not count.
+     *
+     * @param given the host's roles in the last accepted spec
+     */
+    List<Role> lostRoles(HostId host, List<Role> given, HostSpec wanted) {
+        var roles = new TreeSet<>(BoundHost.ownRoles(given));
+        roles.addAll(joinedRoles(wanted.name(), host));
+        BoundHost.ownRoles(wanted.roles()).forEach(roles::remove);
+        roles.remove(Role.ETCD);
+        return List.copyOf(roles);
+    }
+
+    /**
      * Takes roles for joined that hosts lose by the next spec, or all of them: one may have come up
      * without anybody having seen it, and is to be ended in any case.
      *
@@ -106,7 +121,7 @@ public record ClusterRecord(
             var id = before.host(host.name());
             if (id.isPresent()) {
                 var given = before.roles().getOrDefault(host.name(), List.of());
-                for (Role role : LostRoles.of(id.get(), given, this, host)) {
+                for (Role role : lostRoles(id.get(), given, host)) {
                     record = record.withJoined(role.text(), host.name(), id.get());
                 }
             }

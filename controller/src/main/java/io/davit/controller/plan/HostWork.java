@@ -80,7 +80,7 @@ public final class HostWork {
 
     /** This plan deletes the Node object of the machine that had this name before. */
     public boolean isNodeForgotten() {
-        return draft.has(Removals.forgetStep(host.name()));
+        return draft.has(StepIds.deleteNode(host.name()));
     }
 
     /** Users, directories, modules. */
@@ -297,17 +297,17 @@ public final class HostWork {
         var knownAfter = new ArrayList<String>();
         boolean refers = content.parts().stream().anyMatch(Content.SecretRef.class::isInstance);
         if (refers && !context.material().made()) {
-            needed.add(Planner.MATERIAL);
-            knownAfter.add("content (known after " + Planner.MATERIAL + ")");
+            needed.add(StepIds.MATERIAL);
+            knownAfter.add("content (known after " + StepIds.MATERIAL + ")");
         }
         if (Rotation.isMadeBy(draft, content)) {
             needed.add(Rotation.STEP);
             knownAfter.add("content (known after " + Rotation.STEP + ")");
         }
         if (ServerRotation.isIn(content)) {
-            if (draft.has(Planner.SERVER_CREDENTIALS)) {
-                needed.add(Planner.SERVER_CREDENTIALS);
-                knownAfter.add("content (known after " + Planner.SERVER_CREDENTIALS + ")");
+            if (draft.has(StepIds.SERVER_CREDENTIALS)) {
+                needed.add(StepIds.SERVER_CREDENTIALS);
+                knownAfter.add("content (known after " + StepIds.SERVER_CREDENTIALS + ")");
             }
             if (draft.has(ServerRotation.GIVE)) {
                 needed.add(ServerRotation.GIVE);

@@ -1,6 +1,5 @@
 package io.davit.controller.plan;
 
-import io.davit.common.HostId;
 import io.davit.controller.observe.NodeState;
 import io.davit.controller.plan.ControllerWork.MarkLeft;
 import io.davit.controller.plan.Reason.Why;
@@ -8,7 +7,6 @@ import io.davit.controller.spec.ClusterSpec.HostSpec;
 import io.davit.controller.spec.Role;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 
 /**
  * Roles that hosts lose and stay. Each goes as from a host that leaves ({@link Removals}), and what
@@ -18,20 +16,6 @@ import java.util.TreeSet;
 final class LostRoles {
 
     private LostRoles() {}
-
-    /**
-     * The roles that a host is to have no more: of those that it was given, and those of before
-     * that it may not be rid of yet. What it says of itself does not count.
-     *
-     * @param given by the last spec that was accepted
-     */
-    static List<Role> of(HostId host, List<Role> given, ClusterRecord record, HostSpec wanted) {
-        var roles = new TreeSet<>(BoundHost.ownRoles(given));
-        roles.addAll(record.joinedRoles(wanted.name(), host));
-        BoundHost.ownRoles(wanted.roles()).forEach(roles::remove);
-        roles.remove(Role.ETCD);
-        return List.copyOf(roles);
-    }
 
     /** A host with these roles alone. */
     static BoundHost on(BoundHost host, List<Role> roles) {
@@ -55,7 +39,7 @@ final class LostRoles {
                                             + " --unreachable "
                                                 + lost.name())
                                 .at(lost.name()));
-            } else if (context.isNodeToGo(lost) && Removals.hasK3s(lost)) {
+            } else if (context.isNodeToGo(lost) && lost.hasK3s()) {
                 String uid = context.node(lost.name()).map(NodeState::uid).orElse("");
                 draft.remove(new Plan.Removal(lost.name(), lost.id(), roles, uid, false, true));
             }

@@ -54,11 +54,6 @@ public record Plan(
         outline = List.copyOf(outline);
     }
 
-    /** Nothing is left to do. */
-    public static Plan nothing(String cluster, long generation) {
-        return new PlanBuilder().finish(cluster, generation);
-    }
-
     /**
      * The same with what somebody has found who looked at it. It changes no step, and so the digest
      * stays.

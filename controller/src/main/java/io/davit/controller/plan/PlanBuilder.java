@@ -183,4 +183,9 @@ public final class PlanBuilder {
                 outline,
                 Digests.sha256Hex(all));
     }
+
+    /** Returns a plan without steps. */
+    public static Plan empty(String cluster, long generation) {
+        return new PlanBuilder().finish(cluster, generation);
+    }
 }

@@ -141,6 +141,12 @@ public record PlanContext(
                 : others;
     }
 
+    /** Returns true for an offline host that was evicted, or named with {@code --unreachable}. */
+    boolean isForceRemoved(BoundHost host) {
+        return !host.here()
+                && (host.isEvicted() || approval.unreachableHosts().contains(host.name()));
+    }
+
     public boolean allowDowntime() {
         return approval.allowDowntime();
     }

@@ -41,12 +41,6 @@ import java.util.Map;
  */
 public final class Planner {
 
-    /** The step that makes a cluster's CAs, keys and passwords. */
-    public static final String MATERIAL = "cluster/material";
-
-    /** The step that makes the next {@link ServerCredentials}. */
-    public static final String SERVER_CREDENTIALS = "cluster/server-credentials";
-
     private final Roles roles;
 
     public Planner(Roles roles) {
@@ -216,7 +210,7 @@ public final class Planner {
         }
         draft.add(
                 Step.of(
-                        MATERIAL,
+                        StepIds.MATERIAL,
                         new ControllerWork.MakeMaterial(),
                         new Reason(Why.ABSENT, ""),
                         Deadlines.CONTROLLER));

@@ -69,11 +69,6 @@ public final class Removals {
         return host + "/load-balancer/service.keepalived";
     }
 
-    /** The id of the step that deletes a host's Node object. */
-    public static String forgetStep(String host) {
-        return host + "/node/delete";
-    }
-
     /** The id of the step after which a host is no member of etcd. */
     public static String leftEtcdStep(String host) {
         return host + "/etcd/left";
@@ -84,15 +79,10 @@ public final class Removals {
         return context.record().etcd().isMember(host.id()) && !draft.has(leftEtcdStep(host.name()));
     }
 
-    /** The id of the step by which a host is the cluster's no more. */
-    static String unbindStep(String host) {
-        return host + "/host/unbind";
-    }
-
     /** Why hosts cannot leave now, and who they are; nothing is drafted for them otherwise. */
     void check() {
         for (BoundHost host : context.leaving().values()) {
-            boolean givenUp = isGivenUp(context, host);
+            boolean givenUp = context.isForceRemoved(host);
             String uid =
                     host.isNode() ? context.node(host.name()).map(n -> n.uid()).orElse("") : "";
             draft.remove(removal(host, uid, givenUp));
@@ -104,13 +94,6 @@ public final class Removals {
         context.approval().unreachableHosts().forEach(this::checkGivenUp);
         LostRoles.check(context, draft);
         oneBalancerStays();
-    }
-
-    /** By name while it cannot be reached, or by its eviction. */
-    static boolean isGivenUp(PlanContext context, BoundHost host) {
-        return !host.here()
-                && (host.isEvicted()
-                        || context.approval().unreachableHosts().contains(host.name()));
     }
 
     private void checkGivenUp(String name) {
@@ -133,12 +116,6 @@ public final class Removals {
                             + ": the host is online and is removed normally; --unreachable is not"
                             + " needed");
         }
-    }
-
-    /** Nothing runs where an earlier operation has removed it. */
-    static boolean hasK3s(BoundHost host) {
-        return host.inventory(Role.CONTROL_PLANE.text()).installed()
-                || host.inventory(Role.WORKER.text()).installed();
     }
 
     /** Before the first server was done nobody ever joined. */
@@ -344,7 +321,7 @@ public final class Removals {
     }
 
     private void empty(BoundHost host) {
-        if (hasK3s(host)) {
+        if (host.hasK3s()) {
             nodes.empty(host, whatComes());
         }
         stop(host, Role.CONTROL_PLANE, "k3s", draft.after(Milestone.BACKENDS_FORGOTTEN));
@@ -375,14 +352,14 @@ public final class Removals {
                 .filter(lost -> lost.here() && !waits(lost))
                 .forEach(lost -> lost.spec().roles().reversed().forEach(role -> end(lost, role)));
         context.leaving().values().stream()
-                .filter(host -> !isGivenUp(context, host) && !waits(host))
+                .filter(host -> !context.isForceRemoved(host) && !waits(host))
                 .forEach(host -> remove(host, List.of()));
     }
 
     /** Those that were given up, once what they knew is worth nothing. */
     void forgetGivenUp() {
         context.leaving().values().stream()
-                .filter(host -> isGivenUp(context, host) && !waits(host))
+                .filter(host -> context.isForceRemoved(host) && !waits(host))
                 .filter(host -> !Rotation.holdsBack(context, host))
                 .filter(host -> !ServerRotation.holdsBack(context, host))
                 .forEach(host -> remove(host, rotated()));
@@ -484,7 +461,7 @@ public final class Removals {
     }
 
     static String endBinding(PlanBuilder draft, BoundHost host, Disposal data, List<String> after) {
-        String id = unbindStep(host.name());
+        String id = StepIds.unbind(host.name());
         draft.add(
                 Step.of(
                                 id,

@@ -58,7 +58,7 @@ final class Rotation {
 
     /** A person has given it up, nobody can reach it, and it knows the token. */
     private static boolean isGivenUp(PlanContext context, BoundHost host) {
-        return Removals.isGivenUp(context, host) && knows(host);
+        return context.isForceRemoved(host) && knows(host);
     }
 
     static boolean knows(BoundHost host) {

@@ -45,7 +45,7 @@ final class ServerRotation {
     /** What etcd reads at its start alone: slots, which an older agent does not compare. */
     private static final Set<String> TRUSTED = Set.of("etcd.ca", "etcd.peer-ca");
 
-    private static final String MAKE = Planner.SERVER_CREDENTIALS;
+    private static final String MAKE = StepIds.SERVER_CREDENTIALS;
 
     private final PlanContext context;
     private final ServerCredentials now;
@@ -61,7 +61,7 @@ final class ServerRotation {
     static ServerRotation of(PlanContext context) {
         var excluded = new TreeMap<HostId, String>();
         context.leaving().values().stream()
-                .filter(host -> knows(host) && Removals.isGivenUp(context, host))
+                .filter(host -> knows(host) && context.isForceRemoved(host))
                 .forEach(host -> excluded.put(host.id(), host.name()));
         return new ServerRotation(context, excluded);
     }
@@ -287,7 +287,7 @@ final class ServerRotation {
     private String lastStep(BoundHost departing) {
         return context.hosts().containsKey(departing.name())
                 ? LostRoles.leftStep(departing.name(), Role.CONTROL_PLANE)
-                : Removals.unbindStep(departing.name());
+                : StepIds.unbind(departing.name());
     }
 
     /** Why a host's file differs, for people. */

@@ -21,7 +21,7 @@ final class TakeDown {
 
     static void plan(PlanContext context, Disposal data, PlanBuilder draft) {
         for (BoundHost host : context.leaving().values()) {
-            boolean givenUp = Removals.isGivenUp(context, host);
+            boolean givenUp = context.isForceRemoved(host);
             draft.remove(Removals.removal(host, "", givenUp));
             if (!host.here()) {
                 away(host, givenUp, data, draft);

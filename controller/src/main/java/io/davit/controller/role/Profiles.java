@@ -2,8 +2,8 @@ package io.davit.controller.role;
 
 import io.davit.controller.plan.CertificateProfile;
 import io.davit.controller.plan.PlanContext;
-import io.davit.controller.plan.Planner;
 import io.davit.controller.plan.Ref;
+import io.davit.controller.plan.StepIds;
 import java.time.Duration;
 import java.util.List;
 
@@ -29,8 +29,8 @@ public final class Profiles {
                         .orElseGet(() ->
                                 new Ref.OutputOf(
                                         context.material().made()
-                                                ? Planner.SERVER_CREDENTIALS
-                                                : Planner.MATERIAL));
+                                                ? StepIds.SERVER_CREDENTIALS
+                                                : StepIds.MATERIAL));
         return new CertificateProfile(
                 issuer, authority, commonName, dnsNames, addresses, usages, MIN_REMAINING);
     }

@@ -16,9 +16,9 @@ import io.davit.controller.plan.Approval;
 import io.davit.controller.plan.Blocker;
 import io.davit.controller.plan.CredentialRotation;
 import io.davit.controller.plan.Plan;
-import io.davit.controller.plan.Planner;
 import io.davit.controller.plan.ServerCredentials;
 import io.davit.controller.plan.Step;
+import io.davit.controller.plan.StepIds;
 import io.davit.controller.release.Versions;
 import io.davit.controller.spec.ValidSpec;
 import java.nio.charset.StandardCharsets;
@@ -205,7 +205,7 @@ class RestoreSnapshotTest {
 
         assertThat(bench.planned(Specs.SMALL).plan().steps())
                 .extracting(Step::id)
-                .contains("cluster/agent-token", Planner.SERVER_CREDENTIALS);
+                .contains("cluster/agent-token", StepIds.SERVER_CREDENTIALS);
         bench.fleet().connected(id("e3"), false);
         var waiting = bench.planned(Specs.SMALL).plan();
         assertThat(waiting.refusals()).isEmpty();

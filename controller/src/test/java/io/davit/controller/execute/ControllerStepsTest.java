@@ -10,7 +10,7 @@ import io.davit.controller.agentlink.ProbeReading;
 import io.davit.controller.agentlink.StepOutcome;
 import io.davit.controller.health.ProbeDetails;
 import io.davit.controller.plan.ControllerWork.AwaitProbe;
-import io.davit.controller.plan.Plan;
+import io.davit.controller.plan.PlanBuilder;
 import io.davit.controller.plan.ProbeCall;
 import io.davit.controller.simulate.SimulatedMaterial;
 import java.time.Duration;
@@ -57,7 +57,7 @@ final class ControllerStepsTest {
                         "control-plane",
                         ProbeCall.of("readyz"),
                         Duration.ofMinutes(10)),
-                new StepEnds(Plan.nothing("c", 1)),
+                new StepEnds(PlanBuilder.empty("c", 1)),
                 _ -> {},
                 new Cancellation());
     }

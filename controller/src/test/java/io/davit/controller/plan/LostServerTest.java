@@ -67,7 +67,7 @@ class LostServerTest {
         assertThat(ids(plan))
                 .contains(Rotation.STEP)
                 .containsSubsequence(
-                        Planner.SERVER_CREDENTIALS,
+                        StepIds.SERVER_CREDENTIALS,
                         ServerRotation.GIVE,
                         "e3/etcd/service.etcd",
                         "s1/control-plane/service.k3s",
@@ -148,7 +148,7 @@ class LostServerTest {
         leaves(bench, "s3");
         bench.unreachable = Set.of("s3");
         var plan = bench.plan();
-        int made = ids(plan).indexOf(Planner.SERVER_CREDENTIALS) + 1;
+        int made = ids(plan).indexOf(StepIds.SERVER_CREDENTIALS) + 1;
         assertThat(bench.run(plan, made)).isEmpty();
 
         bench.unreachable = Set.of();
@@ -180,10 +180,10 @@ class LostServerTest {
         assertThat(first.refusals()).isEmpty();
         assertThat(ids(first))
                 .contains("s9/control-plane/joined")
-                .doesNotContain(Planner.SERVER_CREDENTIALS, "s1/host/unbind");
+                .doesNotContain(StepIds.SERVER_CREDENTIALS, "s1/host/unbind");
         assertThat(bench.run(first, ALL)).isEmpty();
         assertThat(ids(bench.plan()))
-                .containsSubsequence(Planner.SERVER_CREDENTIALS, "s1/host/unbind");
+                .containsSubsequence(StepIds.SERVER_CREDENTIALS, "s1/host/unbind");
     }
 
     /** Nobody else could change it, and the new server can as soon as it is up. */

@@ -75,7 +75,7 @@ class ServerRotationTest {
 
         assertThat(plan.blockers()).isEmpty();
         assertThat(ids(plan))
-                .startsWith(Planner.SERVER_CREDENTIALS)
+                .startsWith(StepIds.SERVER_CREDENTIALS)
                 .containsSubsequence(
                         "s3/control-plane/certificate.control-plane.etcd-client",
                         "s1/control-plane/admit-next-token",
@@ -272,7 +272,7 @@ class ServerRotationTest {
         hosts.removeIf(host -> host.name().equals("e2"));
         bench.accept(new ValidSpec(Specs.withHosts(bench.spec.cluster(), hosts), 2));
         var plan = bench.plan();
-        assertThat(step(plan, Planner.SERVER_CREDENTIALS).reason().toString())
+        assertThat(step(plan, StepIds.SERVER_CREDENTIALS).reason().toString())
                 .isEqualTo("a force-removed host still has the old credentials: e2");
         assertThat(step(plan, "e1/etcd/service.etcd").reason().toString())
                 .contains("server credentials rotated because e2 was force-removed");
@@ -357,7 +357,7 @@ class ServerRotationTest {
         assertThat(material.made()).isTrue();
         assertThat(LeastVersions.after(material, bench.record)).isEqualTo(LeastVersions.ANY);
         bench.least = new LeastVersions(0, 2);
-        assertThat(ids(bench.plan())).doesNotContain(Planner.SERVER_CREDENTIALS);
+        assertThat(ids(bench.plan())).doesNotContain(StepIds.SERVER_CREDENTIALS);
         assertThat(credentials(bench)).isEqualTo(ServerCredentials.FIRST);
         assertThat(credentials(bench).next(Map.of()).changes()).isTrue();
     }

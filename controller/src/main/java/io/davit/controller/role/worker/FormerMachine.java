@@ -9,8 +9,8 @@ import io.davit.controller.plan.PlanBuilder;
 import io.davit.controller.plan.PlanContext;
 import io.davit.controller.plan.Reason;
 import io.davit.controller.plan.Reason.Why;
-import io.davit.controller.plan.Removals;
 import io.davit.controller.plan.Step;
+import io.davit.controller.plan.StepIds;
 import io.davit.controller.spec.Role;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ final class FormerMachine {
     static List<String> forget(PlanContext context, PlanBuilder draft, BoundHost host) {
         boolean owed =
                 (context.hasNodeOfBefore(host) || isOfSnapshot(context, host))
-                        && !draft.has(Removals.forgetStep(host.name()));
+                        && !draft.has(StepIds.deleteNode(host.name()));
         var server = context.here(Role.CONTROL_PLANE).stream().findFirst();
         if (!owed || server.isEmpty()) {
             return List.of();

@@ -19,7 +19,6 @@ import io.davit.controller.plan.PlanContext;
 import io.davit.controller.plan.ProbeCall;
 import io.davit.controller.plan.Reason;
 import io.davit.controller.plan.Reason.Why;
-import io.davit.controller.plan.Removals;
 import io.davit.controller.plan.RolePlanner;
 import io.davit.controller.plan.RunningVersions;
 import io.davit.controller.plan.ServiceWork;
@@ -27,6 +26,7 @@ import io.davit.controller.plan.ServiceWork.Change;
 import io.davit.controller.plan.ServiceWork.Downtime;
 import io.davit.controller.plan.SlotPlace;
 import io.davit.controller.plan.Soak;
+import io.davit.controller.plan.StepIds;
 import io.davit.controller.plan.TurnGate;
 import io.davit.controller.plan.UpgradePause;
 import io.davit.controller.role.Endpoint;
@@ -165,7 +165,7 @@ public final class WorkerRole implements RolePlanner {
             // it may be for a new endpoint or token: what stands there comes first
             after.addAll(draft.after(Milestone.ENDPOINT_SETTLED));
         }
-        String forget = Removals.forgetStep(host.name());
+        String forget = StepIds.deleteNode(host.name());
         if (draft.has(forget)) {
             after.add(forget);
         }
