@@ -100,7 +100,7 @@ def main():
         agent(package, to + "/liar.tar.gz", "0.1.93", says="9.9.9")
         write(package + "/VERSION", "0.2.0\n")
         rewrite(package + "/agent/lib/davit-agent.jar", "0.2.0")
-        rewrite(package + "/controller/lib/davit-controller.jar", "0.2.0", "io/davit/controller/serve/version.txt")
+        rewrite(package + "/controller/lib/davit-controller.jar", "0.2.0", "io/davit/controller/server/startup/version.txt")
         seal_agent(package)
         names = sorted(name for name in os.listdir(package) if name != "SHA256SUMS")
         write(package + "/SHA256SUMS", sums(package, [("", names)]))

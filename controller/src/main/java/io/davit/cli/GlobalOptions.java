@@ -4,6 +4,7 @@ import io.davit.cli.client.CliException;
 import io.davit.cli.client.Contexts;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.client.Invocation;
+import io.davit.cli.host.HostsCommand;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.davit.cli;
 
 import io.davit.cli.manual.CommandText;
 import io.davit.cli.manual.ManPage;
-import io.davit.controller.serve.Version;
+import io.davit.controller.server.startup.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,11 @@ package io.davit.cli;
 
 import io.davit.cli.client.Credential;
 import io.davit.cli.client.ExitCode;
+import io.davit.cli.common.ControllerCall;
+import io.davit.cli.common.Output;
+import io.davit.cli.common.OutputOptions;
 import io.davit.common.SourceId;
-import io.davit.controller.serve.Version;
+import io.davit.controller.server.startup.Version;
 import io.davit.proto.operator.v1.VersionRequest;
 import io.davit.proto.operator.v1.VersionResponse;
 import java.nio.file.Files;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.cli.client.Credential;
 import io.davit.cli.client.ExitCode;
+import io.davit.cli.common.Times;
+import io.davit.cli.kubeconfig.KubeconfigCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;

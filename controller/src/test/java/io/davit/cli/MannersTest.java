@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.client.Refusals;
 import io.davit.controller.Specs;
-import io.davit.controller.access.Answers;
+import io.davit.controller.security.access.Answers;
 import io.grpc.Status;
 import java.io.PrintWriter;
 import java.io.StringWriter;

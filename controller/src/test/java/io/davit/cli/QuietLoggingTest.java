@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.cli.client.Credential;
 import io.davit.cli.client.ExitCode;
-import io.davit.controller.serve.ControllerRig;
+import io.davit.controller.server.startup.ControllerRig;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package io.davit.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.davit.cli.change.ClusterChange;
 import io.davit.common.Releases;
 import io.davit.proto.operator.v1.ChangeResponse;
 import io.davit.proto.operator.v1.InvalidSpec;

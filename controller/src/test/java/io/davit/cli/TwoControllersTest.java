@@ -2,10 +2,11 @@ package io.davit.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.davit.cli.access.AdminDoor;
 import io.davit.cli.client.Connection;
 import io.davit.cli.client.Credential;
 import io.davit.cli.client.ExitCode;
-import io.davit.controller.serve.ControllerRig;
+import io.davit.controller.server.startup.ControllerRig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -26,7 +26,8 @@ public final class BadSpecs {
     public static List<Case> all() throws IOException {
         String table;
         try (var in =
-                Objects.requireNonNull(BadSpecs.class.getResourceAsStream("spec/bad-specs.txt"))) {
+                Objects.requireNonNull(
+                        BadSpecs.class.getResourceAsStream("model/spec/bad-specs.txt"))) {
             table = new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
         var cases = new ArrayList<Case>();

@@ -2,45 +2,45 @@ package io.davit.controller;
 
 import io.davit.common.HostId;
 import io.davit.common.K3sKeys;
-import io.davit.controller.agentlink.Command;
-import io.davit.controller.agentlink.StepOutcome;
-import io.davit.controller.observe.EtcdVotes;
-import io.davit.controller.observe.ObservedCluster;
-import io.davit.controller.observe.ObservedHost;
-import io.davit.controller.plan.AgentToken;
-import io.davit.controller.plan.AgentWork;
-import io.davit.controller.plan.Approval;
-import io.davit.controller.plan.Bindings;
-import io.davit.controller.plan.Catalog;
-import io.davit.controller.plan.CertificateProfile;
-import io.davit.controller.plan.ClusterRecord;
-import io.davit.controller.plan.ControllerWork;
-import io.davit.controller.plan.ControllerWork.Parting;
-import io.davit.controller.plan.EtcdState;
-import io.davit.controller.plan.FirstServer;
-import io.davit.controller.plan.LeastVersions;
-import io.davit.controller.plan.Plan;
-import io.davit.controller.plan.PlanInput;
+import io.davit.controller.fleet.session.Command;
+import io.davit.controller.fleet.session.StepOutcome;
+import io.davit.controller.model.observed.EtcdVotes;
+import io.davit.controller.model.observed.ObservedCluster;
+import io.davit.controller.model.observed.ObservedHost;
+import io.davit.controller.model.spec.ClusterSpec;
+import io.davit.controller.model.spec.ClusterSpec.HostSpec;
+import io.davit.controller.model.spec.ValidSpec;
+import io.davit.controller.model.version.EtcdVersion;
+import io.davit.controller.model.version.K3sVersion;
 import io.davit.controller.plan.Planner;
-import io.davit.controller.plan.ProbeCall;
-import io.davit.controller.plan.Ref;
-import io.davit.controller.plan.Roles;
-import io.davit.controller.plan.ServerCredentials;
-import io.davit.controller.plan.Step;
-import io.davit.controller.release.EtcdVersion;
-import io.davit.controller.release.K3sVersion;
-import io.davit.controller.role.controlplane.ControlPlaneRole;
-import io.davit.controller.role.etcd.EtcdRole;
-import io.davit.controller.role.loadbalancer.LoadBalancerRole;
-import io.davit.controller.role.reboot.Reboots;
-import io.davit.controller.role.worker.WorkerRole;
+import io.davit.controller.plan.context.PlanInput;
+import io.davit.controller.plan.context.Roles;
+import io.davit.controller.plan.material.AgentToken;
+import io.davit.controller.plan.material.CertificateProfile;
+import io.davit.controller.plan.material.Ref;
+import io.davit.controller.plan.material.ServerCredentials;
+import io.davit.controller.plan.role.controlplane.ControlPlaneRole;
+import io.davit.controller.plan.role.etcd.EtcdRole;
+import io.davit.controller.plan.role.loadbalancer.LoadBalancerRole;
+import io.davit.controller.plan.role.reboot.Reboots;
+import io.davit.controller.plan.role.worker.WorkerRole;
+import io.davit.controller.plan.step.AgentWork;
+import io.davit.controller.plan.step.Approval;
+import io.davit.controller.plan.step.Bindings;
+import io.davit.controller.plan.step.Catalog;
+import io.davit.controller.plan.step.ClusterRecord;
+import io.davit.controller.plan.step.ControllerWork;
+import io.davit.controller.plan.step.ControllerWork.Parting;
+import io.davit.controller.plan.step.EtcdState;
+import io.davit.controller.plan.step.FirstServer;
+import io.davit.controller.plan.step.LeastVersions;
+import io.davit.controller.plan.step.Plan;
+import io.davit.controller.plan.step.ProbeCall;
+import io.davit.controller.plan.step.Step;
 import io.davit.controller.simulate.SimulatedFleet;
 import io.davit.controller.simulate.SimulatedHost;
 import io.davit.controller.simulate.SimulatedMaterial;
 import io.davit.controller.simulate.SimulatedTimer;
-import io.davit.controller.spec.ClusterSpec;
-import io.davit.controller.spec.ClusterSpec.HostSpec;
-import io.davit.controller.spec.ValidSpec;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -222,7 +222,7 @@ public final class Bench {
             fleet.enrolment(
                     binding.hostId(),
                     old ->
-                            new io.davit.controller.observe.ObservedHost.Enrolment(
+                            new io.davit.controller.model.observed.ObservedHost.Enrolment(
                                     true,
                                     plan.cluster(),
                                     java.util.Set.of(),
@@ -301,9 +301,9 @@ public final class Bench {
         var out = new java.io.ByteArrayOutputStream();
         for (var part : write.content().parts()) {
             switch (part) {
-                case io.davit.controller.plan.Content.Literal literal ->
+                case io.davit.controller.plan.material.Content.Literal literal ->
                         out.writeBytes(literal.text().getBytes(StandardCharsets.UTF_8));
-                case io.davit.controller.plan.Content.SecretRef reference ->
+                case io.davit.controller.plan.material.Content.SecretRef reference ->
                         out.writeBytes(material.resolve(spec.cluster().name(), reference).reveal());
             }
         }

@@ -1,12 +1,12 @@
 package io.davit.controller;
 
 import io.davit.common.Digests;
-import io.davit.controller.execute.ArtifactCatalog;
-import io.davit.controller.execute.ArtifactStaging;
-import io.davit.controller.plan.Catalog;
-import io.davit.controller.plan.Catalog.ArtifactFile;
-import io.davit.controller.release.EtcdVersion;
-import io.davit.controller.release.K3sVersion;
+import io.davit.controller.engine.ports.ArtifactCatalog;
+import io.davit.controller.engine.run.ArtifactStaging;
+import io.davit.controller.model.version.EtcdVersion;
+import io.davit.controller.model.version.K3sVersion;
+import io.davit.controller.plan.step.Catalog;
+import io.davit.controller.plan.step.Catalog.ArtifactFile;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.davit.controller;
 
-import io.davit.controller.observe.HostFacts;
+import io.davit.controller.model.observed.HostFacts;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;

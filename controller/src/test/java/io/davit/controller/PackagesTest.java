@@ -25,7 +25,7 @@ class PackagesTest {
     void messagesForOperatorsAreMadeAndReadAtTheEdges() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.davit.controller.api", "io.davit.cli..")
+                .resideOutsideOfPackages("io.davit.controller.server.api", "io.davit.cli..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.davit.proto.operator..")

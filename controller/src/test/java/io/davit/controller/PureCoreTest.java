@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
-import io.davit.controller.spec.Role;
+import io.davit.controller.model.spec.Role;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -21,11 +21,11 @@ import org.junit.jupiter.api.Test;
 class PureCoreTest {
 
     private static final String[] PURE = {
-        "io.davit.controller.spec..",
-        "io.davit.controller.observe..",
+        "io.davit.controller.model.spec..",
+        "io.davit.controller.model.observed..",
         "io.davit.controller.plan..",
-        "io.davit.controller.role..",
-        "io.davit.controller.release..",
+        "io.davit.controller.plan.role..",
+        "io.davit.controller.model.version..",
     };
 
     private static final Set<String> CLOCKS =
@@ -100,34 +100,36 @@ class PureCoreTest {
         check(
                 noClasses()
                         .that()
-                        .resideInAPackage("io.davit.controller.spec..")
+                        .resideInAPackage("io.davit.controller.model.spec..")
                         .should()
                         .dependOnClassesThat()
                         .resideInAnyPackage(
-                                "io.davit.controller.observe..",
+                                "io.davit.controller.model.observed..",
                                 "io.davit.controller.plan..",
-                                "io.davit.controller.role..",
-                                "io.davit.controller.execute..",
-                                "io.davit.controller.agentlink.."));
+                                "io.davit.controller.plan.role..",
+                                "io.davit.controller.engine..",
+                                "io.davit.controller.fleet.session.."));
         check(
                 noClasses()
                         .that()
                         .resideInAPackage("io.davit.controller.plan..")
+                        .and()
+                        .resideOutsideOfPackage("io.davit.controller.plan.role..")
                         .should()
                         .dependOnClassesThat()
                         .resideInAnyPackage(
-                                "io.davit.controller.role..",
-                                "io.davit.controller.execute..",
-                                "io.davit.controller.agentlink.."));
+                                "io.davit.controller.plan.role..",
+                                "io.davit.controller.engine..",
+                                "io.davit.controller.fleet.session.."));
         check(
                 noClasses()
                         .that()
-                        .resideInAPackage("io.davit.controller.role..")
+                        .resideInAPackage("io.davit.controller.plan.role..")
                         .should()
                         .dependOnClassesThat()
                         .resideInAnyPackage(
-                                "io.davit.controller.execute..",
-                                "io.davit.controller.agentlink.."));
+                                "io.davit.controller.engine..",
+                                "io.davit.controller.fleet.session.."));
     }
 
     @Test
@@ -139,10 +141,10 @@ class PureCoreTest {
                     check(
                             noClasses()
                                     .that()
-                                    .resideInAPackage("io.davit.controller.role." + role)
+                                    .resideInAPackage("io.davit.controller.plan.role." + role)
                                     .should()
                                     .dependOnClassesThat()
-                                    .resideInAPackage("io.davit.controller.role." + other));
+                                    .resideInAPackage("io.davit.controller.plan.role." + other));
                 }
             }
         }

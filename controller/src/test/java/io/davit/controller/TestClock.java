@@ -1,6 +1,6 @@
 package io.davit.controller;
 
-import io.davit.controller.execute.Timer;
+import io.davit.controller.engine.ports.Timer;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

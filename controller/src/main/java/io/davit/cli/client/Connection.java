@@ -2,7 +2,7 @@ package io.davit.cli.client;
 
 import io.davit.common.CheckedChain;
 import io.davit.common.Pem;
-import io.davit.controller.access.RenewalNotice;
+import io.davit.controller.security.access.RenewalNotice;
 import io.davit.proto.operator.v1.AdoptionGrpc;
 import io.davit.proto.operator.v1.AgentsGrpc;
 import io.davit.proto.operator.v1.ArtifactsGrpc;

@@ -3,7 +3,7 @@ package io.davit.cli.client;
 import io.davit.common.AtomicFiles;
 import io.davit.common.AtomicFiles.Ownership;
 import io.davit.common.Secret;
-import io.davit.controller.disk.OpenFolder;
+import io.davit.controller.state.files.OpenFolder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

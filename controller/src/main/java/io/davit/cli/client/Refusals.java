@@ -1,6 +1,6 @@
 package io.davit.cli.client;
 
-import io.davit.controller.access.RemedyNotice;
+import io.davit.controller.security.access.RemedyNotice;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Optional;

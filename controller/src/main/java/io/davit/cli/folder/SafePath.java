@@ -1,7 +1,7 @@
 package io.davit.cli.folder;
 
 import io.davit.common.AtomicFiles.Ownership;
-import io.davit.controller.disk.OpenFolder;
+import io.davit.controller.state.files.OpenFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

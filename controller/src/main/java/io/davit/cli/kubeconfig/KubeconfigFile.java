@@ -2,7 +2,7 @@ package io.davit.cli.kubeconfig;
 
 import io.davit.cli.folder.SafePath;
 import io.davit.common.AtomicFiles.Ownership;
-import io.davit.controller.disk.OpenFolder;
+import io.davit.controller.state.files.OpenFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

@@ -1,8 +1,40 @@
 package io.davit.controller.plan;
 
-import io.davit.controller.plan.AgentWork.AwaitHealthy;
-import io.davit.controller.plan.Reason.Why;
-import io.davit.controller.spec.Role;
+import io.davit.controller.model.spec.Role;
+import io.davit.controller.plan.context.PlanBuilder;
+import io.davit.controller.plan.context.PlanContext;
+import io.davit.controller.plan.context.PlanInput;
+import io.davit.controller.plan.context.Roles;
+import io.davit.controller.plan.context.RunningVersions;
+import io.davit.controller.plan.context.StepIds;
+import io.davit.controller.plan.host.HostChecks;
+import io.davit.controller.plan.host.OlderAgents;
+import io.davit.controller.plan.membership.Binder;
+import io.davit.controller.plan.membership.Conversions;
+import io.davit.controller.plan.membership.Removals;
+import io.davit.controller.plan.membership.TakeDown;
+import io.davit.controller.plan.rollout.EtcdUpgradeRules;
+import io.davit.controller.plan.rollout.K3sUpgradeRules;
+import io.davit.controller.plan.rollout.LaterVersions;
+import io.davit.controller.plan.rollout.Upgrade;
+import io.davit.controller.plan.rollout.UpgradeOutline;
+import io.davit.controller.plan.rollout.UpgradePause;
+import io.davit.controller.plan.rotation.CertificateRenewal;
+import io.davit.controller.plan.rotation.Rotation;
+import io.davit.controller.plan.rotation.ServerRotation;
+import io.davit.controller.plan.snapshot.SnapshotRestore;
+import io.davit.controller.plan.snapshot.SnapshotStep;
+import io.davit.controller.plan.step.AgentWork.AwaitHealthy;
+import io.davit.controller.plan.step.Approval;
+import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.BoundHost;
+import io.davit.controller.plan.step.ControllerWork;
+import io.davit.controller.plan.step.Deadlines;
+import io.davit.controller.plan.step.Plan;
+import io.davit.controller.plan.step.ProbeCall;
+import io.davit.controller.plan.step.Reason;
+import io.davit.controller.plan.step.Reason.Why;
+import io.davit.controller.plan.step.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +53,7 @@ import java.util.Map;
  *       before anything restarts for it ({@link Upgrade}). What is in the way of those that follow
  *       is told now ({@link LaterVersions}).
  *   <li>Where a machine was replaced, its Node object goes before k3s starts on the next one
- *       ({@link Replacements}).
+ *       ({@code Replacements}).
  *   <li>Each role drafts its steps, in the order of {@link Roles}; a piece waits only for what it
  *       needs.
  *   <li>Workers become servers and servers workers ({@link Conversions}).

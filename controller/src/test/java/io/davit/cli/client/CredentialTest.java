@@ -3,7 +3,7 @@ package io.davit.cli.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.davit.controller.serve.ControllerRig;
+import io.davit.controller.server.startup.ControllerRig;
 import io.davit.proto.operator.v1.ListHostsRequest;
 import io.davit.proto.operator.v1.RemoveOperatorRequest;
 import java.io.IOException;

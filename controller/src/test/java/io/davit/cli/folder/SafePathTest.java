@@ -3,7 +3,7 @@ package io.davit.cli.folder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.davit.controller.disk.OpenFolder;
+import io.davit.controller.state.files.OpenFolder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.davit.common.Keys;
 import io.davit.common.Pem;
-import io.davit.controller.clusterpki.Kubeconfig;
+import io.davit.controller.cluster.credentials.Kubeconfig;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

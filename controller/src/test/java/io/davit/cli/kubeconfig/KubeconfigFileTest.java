@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.davit.cli.kubeconfig.KubeconfigFile.Content;
-import io.davit.controller.disk.OpenFolder.LinkRefusedException;
+import io.davit.controller.state.files.OpenFolder.LinkRefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.davit.common.Secret;
-import io.davit.controller.clusterpki.Kubeconfig;
+import io.davit.controller.cluster.credentials.Kubeconfig;
 import org.junit.jupiter.api.Test;
 
 class KubeconfigMergeTest {

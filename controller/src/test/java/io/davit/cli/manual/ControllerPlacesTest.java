@@ -1,7 +1,7 @@
 package io.davit.cli.manual;
 
 import io.davit.cli.client.Credential;
-import io.davit.controller.serve.ControllerConfig;
+import io.davit.controller.server.startup.ControllerConfig;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package io.davit.cli.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.controller.Specs;
-import io.davit.controller.plan.AgentWork.Disposal;
-import io.davit.controller.plan.Approval;
+import io.davit.controller.plan.step.AgentWork.Disposal;
+import io.davit.controller.plan.step.Approval;
 import io.davit.proto.operator.v1.Plan;
 import java.io.IOException;
 import java.util.Map;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.controller.Bench;
 import io.davit.controller.Specs;
-import io.davit.controller.api.PlanMessages;
+import io.davit.controller.server.api.PlanMessages;
 import io.davit.proto.operator.v1.Plan;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,16 +1,16 @@
 package io.davit.controller.lifetime;
 
 import io.davit.common.HostId;
-import io.davit.controller.agentlink.Agents;
-import io.davit.controller.agentlink.Batch;
-import io.davit.controller.agentlink.BatchEnd;
-import io.davit.controller.agentlink.BatchListener;
-import io.davit.controller.agentlink.CheckResult;
-import io.davit.controller.agentlink.Command;
-import io.davit.controller.agentlink.HostAwayException;
-import io.davit.controller.agentlink.ProbeReading;
-import io.davit.controller.observe.ObservedHost;
-import io.davit.controller.plan.ProbeCall;
+import io.davit.controller.fleet.session.Agents;
+import io.davit.controller.fleet.session.Batch;
+import io.davit.controller.fleet.session.BatchEnd;
+import io.davit.controller.fleet.session.BatchListener;
+import io.davit.controller.fleet.session.CheckResult;
+import io.davit.controller.fleet.session.Command;
+import io.davit.controller.fleet.session.HostAwayException;
+import io.davit.controller.fleet.session.ProbeReading;
+import io.davit.controller.model.observed.ObservedHost;
+import io.davit.controller.plan.step.ProbeCall;
 import java.time.Duration;
 import java.util.List;
 

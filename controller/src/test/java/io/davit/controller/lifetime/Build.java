@@ -1,6 +1,6 @@
 package io.davit.controller.lifetime;
 
-import io.davit.controller.agentlink.Agents;
+import io.davit.controller.fleet.session.Agents;
 import java.util.function.UnaryOperator;
 
 /**

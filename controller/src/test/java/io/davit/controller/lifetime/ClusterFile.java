@@ -1,6 +1,6 @@
 package io.davit.controller.lifetime;
 
-import io.davit.controller.spec.Role;
+import io.davit.controller.model.spec.Role;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

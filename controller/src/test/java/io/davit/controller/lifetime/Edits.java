@@ -1,7 +1,7 @@
 package io.davit.controller.lifetime;
 
 import io.davit.controller.lifetime.ClusterFile.Host;
-import io.davit.controller.spec.Role;
+import io.davit.controller.model.spec.Role;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;

@@ -2,7 +2,7 @@ package io.davit.controller.lifetime;
 
 import io.davit.common.HostId;
 import io.davit.controller.lifetime.Operator.InvalidFileException;
-import io.davit.controller.spec.Role;
+import io.davit.controller.model.spec.Role;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,16 +1,16 @@
 package io.davit.controller.lifetime;
 
-import io.davit.controller.cluster.ClusterLifecycle.AsksFirst;
-import io.davit.controller.cluster.ClusterLifecycle.Invalid;
-import io.davit.controller.cluster.ClusterLifecycle.NothingToDo;
-import io.davit.controller.cluster.ClusterLifecycle.Refused;
-import io.davit.controller.cluster.ClusterLifecycle.Started;
-import io.davit.controller.cluster.Request;
-import io.davit.controller.execute.OperationRecord;
-import io.davit.controller.execute.OperationState;
-import io.davit.controller.plan.Blocker;
-import io.davit.controller.plan.Plan;
-import io.davit.controller.spec.Role;
+import io.davit.controller.cluster.change.ClusterLifecycle.AsksFirst;
+import io.davit.controller.cluster.change.ClusterLifecycle.Invalid;
+import io.davit.controller.cluster.change.ClusterLifecycle.NothingToDo;
+import io.davit.controller.cluster.change.ClusterLifecycle.Refused;
+import io.davit.controller.cluster.change.ClusterLifecycle.Started;
+import io.davit.controller.cluster.change.Request;
+import io.davit.controller.engine.operation.OperationRecord;
+import io.davit.controller.engine.operation.OperationState;
+import io.davit.controller.model.spec.Role;
+import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.Plan;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -243,14 +243,16 @@ final class Operator {
         return last;
     }
 
-    private io.davit.controller.cluster.ClusterLifecycle.Answer ask(Request request, String what) {
+    private io.davit.controller.cluster.change.ClusterLifecycle.Answer ask(
+            Request request, String what) {
         said.add(what);
         var answer = world.ask(request);
         said.add("  " + shortly(answer));
         return answer;
     }
 
-    private static String shortly(io.davit.controller.cluster.ClusterLifecycle.Answer answer) {
+    private static String shortly(
+            io.davit.controller.cluster.change.ClusterLifecycle.Answer answer) {
         return switch (answer) {
             case AsksFirst(var plan) -> "asks first: " + plan.removals();
             case NothingToDo _ -> "nothing to do";

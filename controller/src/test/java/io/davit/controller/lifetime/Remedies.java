@@ -1,9 +1,9 @@
 package io.davit.controller.lifetime;
 
 import io.davit.common.HostId;
-import io.davit.controller.plan.Blocker;
-import io.davit.controller.spec.ClusterSpec.HostSpec;
-import io.davit.controller.spec.Role;
+import io.davit.controller.model.spec.ClusterSpec.HostSpec;
+import io.davit.controller.model.spec.Role;
+import io.davit.controller.plan.step.Blocker;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package io.davit.controller.lifetime;
 
 import io.davit.controller.simulate.SimulatedThreads.Machine;
-import io.davit.controller.store.ConflictException;
-import io.davit.controller.store.Document;
-import io.davit.controller.store.StateStore;
-import io.davit.controller.store.WriteBatch;
+import io.davit.controller.state.store.ConflictException;
+import io.davit.controller.state.store.Document;
+import io.davit.controller.state.store.StateStore;
+import io.davit.controller.state.store.WriteBatch;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -2,8 +2,8 @@ package io.davit.controller.lifetime;
 
 import io.davit.common.HostId;
 import io.davit.controller.lifetime.ClusterFile.Host;
-import io.davit.controller.observe.NodeState;
-import io.davit.controller.spec.Role;
+import io.davit.controller.model.observed.NodeState;
+import io.davit.controller.model.spec.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

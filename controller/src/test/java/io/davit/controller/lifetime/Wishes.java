@@ -1,9 +1,9 @@
 package io.davit.controller.lifetime;
 
-import io.davit.controller.cluster.Request;
-import io.davit.controller.plan.Approval;
-import io.davit.controller.plan.CredentialRotation;
-import io.davit.controller.plan.Plan;
+import io.davit.controller.cluster.change.Request;
+import io.davit.controller.plan.material.CredentialRotation;
+import io.davit.controller.plan.step.Approval;
+import io.davit.controller.plan.step.Plan;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;

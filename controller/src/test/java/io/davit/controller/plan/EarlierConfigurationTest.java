@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.davit.common.Releases;
 import io.davit.controller.Bench;
 import io.davit.controller.Specs;
-import io.davit.controller.spec.ValidSpec;
+import io.davit.controller.model.spec.ValidSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;

@@ -6,9 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.controller.Bench;
 import io.davit.controller.Specs;
-import io.davit.controller.execute.Envelope;
-import io.davit.controller.plan.AgentWork.RunAction;
-import io.davit.controller.spec.ValidSpec;
+import io.davit.controller.engine.operation.Envelope;
+import io.davit.controller.model.spec.ValidSpec;
+import io.davit.controller.plan.rotation.ServerRotation;
+import io.davit.controller.plan.step.AgentWork.RunAction;
+import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.EtcdState;
+import io.davit.controller.plan.step.Plan;
+import io.davit.controller.plan.step.Step;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.controller.Bench;
 import io.davit.controller.Specs;
-import io.davit.controller.plan.AgentWork.RunAction;
+import io.davit.controller.plan.step.AgentWork.RunAction;
+import io.davit.controller.plan.step.Plan;
+import io.davit.controller.plan.step.Step;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

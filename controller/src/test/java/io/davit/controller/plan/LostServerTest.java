@@ -1,12 +1,18 @@
 package io.davit.controller.plan;
 
 import static io.davit.controller.plan.PlannerTest.ids;
-import static io.davit.controller.plan.ServerRotationTest.stopsAndGoesOn;
+import static io.davit.controller.plan.rotation.ServerRotationTest.stopsAndGoesOn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.controller.Bench;
 import io.davit.controller.Specs;
-import io.davit.controller.spec.ValidSpec;
+import io.davit.controller.model.spec.ValidSpec;
+import io.davit.controller.plan.context.StepIds;
+import io.davit.controller.plan.material.Material;
+import io.davit.controller.plan.rotation.Rotation;
+import io.davit.controller.plan.rotation.ServerRotation;
+import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.LeastVersions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -170,7 +176,7 @@ class LostServerTest {
         var hosts = new ArrayList<>(bench.spec.cluster().hosts());
         hosts.replaceAll(host ->
                 host.name().equals("s1")
-                        ? new io.davit.controller.spec.ClusterSpec.HostSpec(
+                        ? new io.davit.controller.model.spec.ClusterSpec.HostSpec(
                                 "s9", "198.18.0.90", host.roles(), host.labels(), host.taints())
                         : host);
         bench.accept(new ValidSpec(Specs.withHosts(bench.spec.cluster(), hosts), 2));

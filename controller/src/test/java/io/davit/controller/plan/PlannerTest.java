@@ -5,11 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.davit.controller.Bench;
 import io.davit.controller.Facts;
 import io.davit.controller.Specs;
-import io.davit.controller.observe.HostFacts;
-import io.davit.controller.observe.ObservedHost;
-import io.davit.controller.observe.RoleInventory;
-import io.davit.controller.plan.AgentWork.EnsureService;
-import io.davit.controller.plan.AgentWork.WriteFile;
+import io.davit.controller.model.observed.HostFacts;
+import io.davit.controller.model.observed.ObservedHost;
+import io.davit.controller.model.observed.RoleInventory;
+import io.davit.controller.plan.context.PlanInput;
+import io.davit.controller.plan.material.Content;
+import io.davit.controller.plan.step.AgentWork.EnsureService;
+import io.davit.controller.plan.step.AgentWork.WriteFile;
+import io.davit.controller.plan.step.Approval;
+import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.Catalog;
+import io.davit.controller.plan.step.ClusterRecord;
+import io.davit.controller.plan.step.ControllerWork;
+import io.davit.controller.plan.step.Effect;
+import io.davit.controller.plan.step.EtcdState;
+import io.davit.controller.plan.step.FirstServer;
+import io.davit.controller.plan.step.Plan;
+import io.davit.controller.plan.step.Reason;
+import io.davit.controller.plan.step.Step;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class PlannerTest {
+public class PlannerTest {
 
     private static Bench small() {
         return new Bench(Specs.small(), 1);
@@ -247,7 +260,7 @@ class PlannerTest {
             bench.fleet.deleteFile(bench.id(name), "control-plane", "control-plane.token");
         }
         bench.spec =
-                new io.davit.controller.spec.ValidSpec(
+                new io.davit.controller.model.spec.ValidSpec(
                         Specs.withServer(
                                 bench.spec.cluster(), java.util.Map.of("disable", "traefik")),
                         2);
@@ -489,7 +502,7 @@ class PlannerTest {
         bench.fleet.connected(bench.id("s2"), false);
         bench.fleet.connected(bench.id("s3"), false);
         bench.spec =
-                new io.davit.controller.spec.ValidSpec(
+                new io.davit.controller.model.spec.ValidSpec(
                         Specs.withServer(
                                 bench.spec.cluster(), java.util.Map.of("disable", "traefik")),
                         2);
@@ -610,14 +623,14 @@ class PlannerTest {
                 .contains("w1/worker/await-node");
     }
 
-    static Step step(Plan plan, String id) {
+    public static Step step(Plan plan, String id) {
         return plan.steps().stream()
                 .filter(s -> s.id().equals(id))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no step " + id + " in " + ids(plan)));
     }
 
-    static List<String> ids(Plan plan) {
+    public static List<String> ids(Plan plan) {
         return plan.steps().stream().map(Step::id).toList();
     }
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.controller.Bench;
 import io.davit.controller.Specs;
-import io.davit.controller.spec.ClusterSpec.HostSpec;
-import io.davit.controller.spec.Role;
-import io.davit.controller.spec.ValidSpec;
+import io.davit.controller.model.spec.ClusterSpec.HostSpec;
+import io.davit.controller.model.spec.Role;
+import io.davit.controller.model.spec.ValidSpec;
+import io.davit.controller.plan.step.Plan;
+import io.davit.controller.plan.step.Step;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

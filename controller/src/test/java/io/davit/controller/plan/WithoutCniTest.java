@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.controller.Bench;
 import io.davit.controller.Specs;
-import io.davit.controller.plan.AgentWork.AwaitHealthy;
-import io.davit.controller.plan.ControllerWork.AwaitProbe;
+import io.davit.controller.plan.step.AgentWork.AwaitHealthy;
+import io.davit.controller.plan.step.ControllerWork.AwaitProbe;
+import io.davit.controller.plan.step.ProbeCall;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

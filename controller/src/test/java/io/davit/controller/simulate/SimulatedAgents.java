@@ -1,7 +1,7 @@
 package io.davit.controller.simulate;
 
 import io.davit.common.HostId;
-import io.davit.controller.agentlink.AgentBuilds;
+import io.davit.controller.fleet.session.AgentBuilds;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.davit.controller.simulate;
 
 import io.davit.common.HostId;
-import io.davit.controller.agentlink.BlobUploads;
+import io.davit.controller.fleet.session.BlobUploads;
 
 /** Takes whatever is sent, and keeps nothing of it. */
 final class SimulatedBlobs implements BlobUploads {

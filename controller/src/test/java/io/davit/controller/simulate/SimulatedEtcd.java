@@ -2,12 +2,12 @@ package io.davit.controller.simulate;
 
 import io.davit.common.ConfigYaml;
 import io.davit.common.Digests;
-import io.davit.controller.agentlink.StepOutcome;
-import io.davit.controller.health.ProbeDetails;
-import io.davit.controller.health.ProbeDetails.EtcdMember;
-import io.davit.controller.health.ProbeDetails.ListedMember;
-import io.davit.controller.plan.AgentWork.RunAction;
-import io.davit.controller.release.EtcdVersion;
+import io.davit.controller.fleet.health.ProbeDetails;
+import io.davit.controller.fleet.health.ProbeDetails.EtcdMember;
+import io.davit.controller.fleet.health.ProbeDetails.ListedMember;
+import io.davit.controller.fleet.session.StepOutcome;
+import io.davit.controller.model.version.EtcdVersion;
+import io.davit.controller.plan.step.AgentWork.RunAction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

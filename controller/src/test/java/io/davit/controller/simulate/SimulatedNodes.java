@@ -2,9 +2,9 @@ package io.davit.controller.simulate;
 
 import io.davit.common.HostId;
 import io.davit.common.LabelsAndTaints;
-import io.davit.controller.agentlink.StepOutcome;
-import io.davit.controller.observe.NodeState;
-import io.davit.controller.plan.AgentWork.RunAction;
+import io.davit.controller.fleet.session.StepOutcome;
+import io.davit.controller.model.observed.NodeState;
+import io.davit.controller.plan.step.AgentWork.RunAction;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.davit.controller.simulate;
 
 import io.davit.controller.Facts;
-import io.davit.controller.agentlink.StepOutcome;
-import io.davit.controller.plan.AgentWork.Reboot;
+import io.davit.controller.fleet.session.StepOutcome;
+import io.davit.controller.plan.step.AgentWork.Reboot;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.davit.controller.simulate;
 
-import io.davit.controller.agentlink.StepOutcome;
+import io.davit.controller.fleet.session.StepOutcome;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.davit.controller.simulate;
 
 import io.davit.common.Digests;
-import io.davit.controller.plan.AgentWork.EnsureBlob;
+import io.davit.controller.plan.step.AgentWork.EnsureBlob;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;

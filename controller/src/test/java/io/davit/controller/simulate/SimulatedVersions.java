@@ -1,8 +1,8 @@
 package io.davit.controller.simulate;
 
-import io.davit.controller.release.EtcdVersion;
-import io.davit.controller.release.K3sMinor;
-import io.davit.controller.release.K3sVersion;
+import io.davit.controller.model.version.EtcdVersion;
+import io.davit.controller.model.version.K3sMinor;
+import io.davit.controller.model.version.K3sVersion;
 import io.davit.controller.simulate.SimulatedHost.Role;
 import io.davit.controller.simulate.SimulatedHost.Unit;
 import java.util.Collection;

@@ -1,14 +1,14 @@
 package io.davit.controller.simulate;
 
 import io.davit.common.ConfigYaml;
-import io.davit.controller.agentlink.ProbeReading;
-import io.davit.controller.agentlink.StepOutcome;
-import io.davit.controller.health.ProbeDetails;
-import io.davit.controller.health.ProbeDetails.VirtualIp;
-import io.davit.controller.observe.RoleInventory.BackendState;
-import io.davit.controller.observe.RoleInventory.LoadBalancerState;
-import io.davit.controller.plan.AgentWork;
-import io.davit.controller.plan.ProbeCall;
+import io.davit.controller.fleet.health.ProbeDetails;
+import io.davit.controller.fleet.health.ProbeDetails.VirtualIp;
+import io.davit.controller.fleet.session.ProbeReading;
+import io.davit.controller.fleet.session.StepOutcome;
+import io.davit.controller.model.observed.RoleInventory.BackendState;
+import io.davit.controller.model.observed.RoleInventory.LoadBalancerState;
+import io.davit.controller.plan.step.AgentWork;
+import io.davit.controller.plan.step.ProbeCall;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -13,7 +13,7 @@ import io.davit.agent.observe.FactsReader;
 import io.davit.agent.profile.Catalogue;
 import io.davit.agent.session.ControllerLink;
 import io.davit.agent.session.Session;
-import io.davit.agent.step.Engine;
+import io.davit.agent.step.engine.Engine;
 import io.davit.agent.system.HostClock;
 import io.davit.agent.system.HostSystem;
 import io.davit.agent.system.UnitJournal;

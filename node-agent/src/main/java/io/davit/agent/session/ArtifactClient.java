@@ -1,7 +1,7 @@
 package io.davit.agent.session;
 
 import io.davit.agent.link.Failures;
-import io.davit.agent.step.ArtifactSource;
+import io.davit.agent.step.context.ArtifactSource;
 import io.davit.proto.agent.v1.AgentGatewayGrpc;
 import io.davit.proto.agent.v1.ArtifactChunk;
 import io.davit.proto.agent.v1.FetchArtifactRequest;

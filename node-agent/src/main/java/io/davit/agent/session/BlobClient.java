@@ -2,7 +2,7 @@ package io.davit.agent.session;
 
 import com.google.protobuf.ByteString;
 import io.davit.agent.link.Failures;
-import io.davit.agent.step.BlobSink;
+import io.davit.agent.step.context.BlobSink;
 import io.davit.proto.agent.v1.AgentGatewayGrpc;
 import io.davit.proto.agent.v1.BlobChunk;
 import io.davit.proto.agent.v1.BlobHead;

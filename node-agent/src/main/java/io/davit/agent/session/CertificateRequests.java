@@ -1,7 +1,7 @@
 package io.davit.agent.session;
 
 import com.google.protobuf.ByteString;
-import io.davit.agent.step.CertificateIssuer;
+import io.davit.agent.step.context.CertificateIssuer;
 import io.davit.proto.agent.v1.AgentMessage;
 import io.davit.proto.agent.v1.CertificateReply;
 import io.davit.proto.agent.v1.CertificateRequest;

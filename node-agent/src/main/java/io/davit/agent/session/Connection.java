@@ -1,6 +1,6 @@
 package io.davit.agent.session;
 
-import io.davit.agent.step.Engine;
+import io.davit.agent.step.engine.Engine;
 import io.davit.agent.system.HostClock;
 import io.davit.common.Names;
 import io.davit.proto.agent.v1.AgentMessage;

@@ -1,7 +1,7 @@
 package io.davit.agent.session;
 
-import io.davit.agent.step.EngineListener;
-import io.davit.agent.step.EnginePorts;
+import io.davit.agent.step.context.EngineListener;
+import io.davit.agent.step.context.EnginePorts;
 import io.davit.proto.agent.v1.AgentMessage;
 import io.davit.proto.agent.v1.HealthReport;
 import io.davit.proto.agent.v1.StepProgress;

@@ -2,8 +2,8 @@ package io.davit.agent.session;
 
 import io.davit.agent.health.ProbeReading;
 import io.davit.agent.health.ProbeToWire;
-import io.davit.agent.step.BatchAnswer;
-import io.davit.agent.step.Engine;
+import io.davit.agent.step.context.BatchAnswer;
+import io.davit.agent.step.engine.Engine;
 import io.davit.agent.system.UnitJournal;
 import io.davit.agent.upgrade.SelfUpgrade;
 import io.davit.common.Names;

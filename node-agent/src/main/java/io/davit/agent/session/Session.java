@@ -6,7 +6,7 @@ import io.davit.agent.link.Backoff;
 import io.davit.agent.link.ControllerChannels;
 import io.davit.agent.link.Failures;
 import io.davit.agent.session.IdentityKeeper.Rejoined;
-import io.davit.agent.step.Engine;
+import io.davit.agent.step.engine.Engine;
 import io.davit.agent.system.HostClock;
 import io.davit.agent.system.UnitJournal;
 import io.davit.agent.upgrade.SelfUpgrade;

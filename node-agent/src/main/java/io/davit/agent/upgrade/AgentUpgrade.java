@@ -1,7 +1,7 @@
 package io.davit.agent.upgrade;
 
-import io.davit.agent.step.ArtifactSource;
-import io.davit.agent.step.Engine;
+import io.davit.agent.step.context.ArtifactSource;
+import io.davit.agent.step.engine.Engine;
 import io.davit.agent.system.HostSystem;
 import io.davit.common.DavitVersion;
 import io.davit.common.Names;

@@ -1,7 +1,7 @@
 package io.davit.agent.upgrade;
 
-import io.davit.agent.step.BoundedStream;
-import io.davit.agent.step.TarEntries;
+import io.davit.agent.step.download.BoundedStream;
+import io.davit.agent.step.download.TarEntries;
 import io.davit.agent.system.FileDigest;
 import io.davit.common.AtomicFiles;
 import io.davit.common.DavitVersion;

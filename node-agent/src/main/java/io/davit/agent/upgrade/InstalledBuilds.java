@@ -1,7 +1,7 @@
 package io.davit.agent.upgrade;
 
-import io.davit.agent.step.ArtifactSource;
-import io.davit.agent.step.FileFetch;
+import io.davit.agent.step.context.ArtifactSource;
+import io.davit.agent.step.download.FileFetch;
 import io.davit.agent.system.Command;
 import io.davit.agent.system.HostSystem;
 import io.davit.common.AtomicFiles;

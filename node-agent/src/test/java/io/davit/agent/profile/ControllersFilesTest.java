@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class ControllersFilesTest {
 
     private static final Path GOLDEN =
-            Path.of("../controller/src/test/resources/io/davit/controller/role");
+            Path.of("../controller/src/test/resources/io/davit/controller/plan/role");
 
     /** The slots that each of them is written to. */
     private static final Map<String, List<String>> SLOTS =

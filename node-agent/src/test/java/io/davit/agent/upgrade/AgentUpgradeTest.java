@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.agent.session.ControllerLink;
 import io.davit.agent.session.FakeEngine;
-import io.davit.agent.step.ArtifactSource;
+import io.davit.agent.step.context.ArtifactSource;
 import io.davit.agent.system.FakeHost;
 import io.davit.agent.system.Finished;
 import io.davit.common.Digests;

@@ -1,0 +1,58 @@
+package io.davit.cli.cluster;
+
+import com.google.protobuf.ByteString;
+import io.davit.cli.spec.SpecFile;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** What a plan is made of, whether it is only shown or carried out. */
+final class SpecOptions {
+
+    @Mixin private SpecFile file = new SpecFile();
+
+    @Option(
+            names = "--rotate-credentials",
+            description =
+                    "Rotate the cluster's tokens and etcd CAs, which invalidates the old ones. etcd"
+                            + " members and servers restart one at a time; workers also restart.")
+    private boolean rotateCredentials;
+
+    @Option(
+            names = "--rotate-agent-token",
+            description =
+                    "Rotate only the token that workers join with. Servers and workers restart, one"
+                            + " server at a time; etcd does not.")
+    private boolean rotateAgentToken;
+
+    @Option(
+            names = "--replace",
+            paramLabel = "NAME",
+            description =
+                    "Replace the machine of this host, which was lost or reinstalled, with the"
+                            + " machine that now connects from the same address. Can be repeated.")
+    private List<String> replace = new ArrayList<>();
+
+    /** The file's content, read now. */
+    ByteString yaml() {
+        return ByteString.copyFrom(file.read());
+    }
+
+    /** To be shown before line and column. */
+    String fileName() {
+        return file.shown();
+    }
+
+    List<String> replace() {
+        return List.copyOf(replace);
+    }
+
+    boolean rotateAgentToken() {
+        return rotateAgentToken;
+    }
+
+    boolean rotateCredentials() {
+        return rotateCredentials;
+    }
+}

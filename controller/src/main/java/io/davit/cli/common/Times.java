@@ -1,0 +1,44 @@
+package io.davit.cli.common;
+
+import com.google.protobuf.Timestamp;
+import io.davit.cli.client.CliException;
+import io.davit.cli.client.ExitCode;
+import io.davit.controller.model.spec.DurationText;
+import java.time.Duration;
+import java.time.Instant;
+
+/** Durations as people type them, points in time as they read them. */
+public final class Times {
+
+    private Times() {}
+
+    /** Reads a duration as specs have it, such as {@code 90s}, {@code 1h30m} or {@code 7d}. */
+    public static Duration parse(String text) {
+        return DurationText.parse(text)
+                .orElseThrow(() ->
+                        new CliException(
+                                ExitCode.USAGE,
+                                "invalid duration \"" + text + "\"",
+                                "expected " + DurationText.EXPECTED));
+    }
+
+    /** "in 59m", "3m ago", or "-" for never. */
+    public static String relative(Timestamp at, Instant now) {
+        if (at.getSeconds() == 0) {
+            return "-";
+        }
+        long seconds = at.getSeconds() - now.getEpochSecond();
+        String length = length(Math.abs(seconds));
+        return seconds >= 0 ? "in " + length : length + " ago";
+    }
+
+    private static String length(long seconds) {
+        if (seconds < 120) {
+            return seconds + "s";
+        }
+        if (seconds < 120 * 60) {
+            return seconds / 60 + "m";
+        }
+        return seconds < 48 * 3600 ? seconds / 3600 + "h" : seconds / 86400 + "d";
+    }
+}

@@ -1,0 +1,144 @@
+package io.davit.controller.engine.preflight;
+
+import io.davit.controller.fleet.session.Agents;
+import io.davit.controller.model.spec.Role;
+import io.davit.controller.model.spec.UpgradeCheck;
+import io.davit.controller.model.spec.ValidSpec;
+import io.davit.controller.plan.rollout.TurnGate;
+import io.davit.controller.plan.step.AgentWork.EnsureArtifact;
+import io.davit.controller.plan.step.AgentWork.RunAction;
+import io.davit.controller.plan.step.Approval;
+import io.davit.controller.plan.step.Bindings;
+import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.ControllerWork.MarkEtcdRestored;
+import io.davit.controller.plan.step.Plan;
+import io.davit.controller.plan.step.Step;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Asks the cluster itself about a plan that somebody wants to begin.
+ *
+ * <ol>
+ *   <li>Where servers are to run another version of K3s and none does yet: API versions in use that
+ *       are dropped, webhooks that would hold up K3s' own Pods, charts that change ({@link
+ *       UpgradeLook}).
+ *   <li>Where nodes are to be drained: Pods that would not go ({@link DrainLook}).
+ *   <li>Where roles are removed: the volumes and other user data on the hosts ({@link
+ *       VolumeCheck}).
+ *   <li>Where the spec has checks: whether they pass now. No Job is run for that.
+ * </ol>
+ *
+ * Only what is certain to fail refuses the plan. What may break becomes one of its concerns, which
+ * a person has to have seen; the rest is told. A server that does not answer within seconds stops
+ * nothing: then the plan says what was not looked for. An operation that plans anew on its way asks
+ * none of this again.
+ */
+public final class Preflight {
+
+    private static final String K3S = "k3s";
+
+    private final Agents agents;
+
+    public Preflight(Agents agents) {
+        this.agents = agents;
+    }
+
+    /**
+     * The plan with what was found.
+     *
+     * @param spec that it is of; where an operation goes on to other versions, they count as well
+     */
+    public Plan look(Plan plan, ValidSpec spec, Bindings bindings, Approval approval)
+            throws InterruptedException {
+        var findings = new Findings();
+        var volumes =
+                new VolumeCheck(agents, plan, approval, findings)
+                        .volumes(bindings.hosts(spec.cluster(), Role.CONTROL_PLANE));
+        return lookAtCluster(plan.withVolumes(volumes), spec, bindings, findings);
+    }
+
+    private Plan lookAtCluster(Plan plan, ValidSpec spec, Bindings bindings, Findings findings)
+            throws InterruptedException {
+        boolean brings =
+                !spec.next().isEmpty() || plan.steps().stream().anyMatch(Preflight::bringsK3s);
+        var drained = drained(plan, Preflight::stopsAtHeldPods);
+        var forced = drained(plan, Preflight::deletesHeldPods);
+        boolean checks = plan.steps().stream().anyMatch(TurnGate::isCheck);
+        lookAtOlderVersions(plan, findings);
+        if (!brings && !checks && drained.isEmpty() && forced.isEmpty()) {
+            return findings.on(plan);
+        }
+        var servers = Servers.of(agents, spec.cluster(), bindings);
+        var running = servers.versions();
+        var wanted = spec.goal().k3sVersion();
+        if (brings && !running.isEmpty() && running.last().compareTo(wanted) < 0) {
+            new UpgradeLook(servers, running.first(), wanted, findings).look();
+        }
+        new DrainLook(servers, findings).look(drained);
+        new DrainLook(servers, findings).lookAtForced(forced);
+        if (checks) {
+            lookAtChecks(spec.cluster().upgrade().checks(), servers, findings);
+        }
+        return findings.on(plan);
+    }
+
+    /** One that fails now may pass by the time of its turn, so it refuses nothing. */
+    private static void lookAtChecks(List<UpgradeCheck> checks, Servers servers, Findings findings)
+            throws InterruptedException {
+        for (UpgradeCheck check : checks) {
+            String error = servers.askAny(TurnGate.question(check)).error();
+            if (!error.isEmpty()) {
+                findings.concern(
+                        Blocker.of(
+                                "the upgrade check of %s is failing, and no node is upgraded until it passes: %s"
+                                        .formatted(check, error),
+                                "fix the workload, or remove it from upgrade.checks"));
+            }
+        }
+    }
+
+    private static boolean stopsAtHeldPods(RunAction it) {
+        return it.action().equals("node-drain") && "false".equals(it.args().get("force"))
+                || it.action().equals("node-evict") && "stop".equals(it.args().get("on-blocked"));
+    }
+
+    private static boolean deletesHeldPods(RunAction it) {
+        return it.action().equals("node-drain") && "true".equals(it.args().get("force"))
+                || it.action().equals("node-evict") && "force".equals(it.args().get("on-blocked"));
+    }
+
+    /** A restore says itself what goes back. */
+    private static void lookAtOlderVersions(Plan plan, Findings findings) {
+        if (plan.steps().stream().anyMatch(it -> it.work() instanceof MarkEtcdRestored)) {
+            return;
+        }
+        plan.steps().stream()
+                .filter(it -> it.versionChange() < 0)
+                .map(it -> (EnsureArtifact) it.work())
+                .map(it ->
+                        Blocker.of(
+                                "%s is downgraded to %s, without waiting for a maintenance window"
+                                        .formatted(it.artifact(), it.version()),
+                                "if you did not intend this (for example, the spec is an old copy), set %s.version to the running version"
+                                        .formatted(it.artifact())))
+                .distinct()
+                .forEach(findings::concern);
+    }
+
+    private static boolean bringsK3s(Step step) {
+        return step.role().equals(Role.CONTROL_PLANE.text())
+                && step.work() instanceof EnsureArtifact it
+                && it.artifact().equals(K3S);
+    }
+
+    /** The nodes that are drained in this way. */
+    private static List<String> drained(Plan plan, Predicate<RunAction> how) {
+        return plan.steps().stream()
+                .filter(step -> step.work() instanceof RunAction it && how.test(it))
+                .map(step -> ((RunAction) step.work()).args().getOrDefault("name", ""))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+}

@@ -1,0 +1,354 @@
+package io.davit.controller.engine.run;
+
+import io.davit.common.HostId;
+import io.davit.controller.engine.operation.Cancellation;
+import io.davit.controller.engine.operation.OperationListener;
+import io.davit.controller.engine.operation.OperationRecord;
+import io.davit.controller.engine.operation.OperationState;
+import io.davit.controller.engine.operation.OperationStore;
+import io.davit.controller.engine.operation.StepRecord;
+import io.davit.controller.engine.operation.StepState;
+import io.davit.controller.fleet.session.Agents;
+import io.davit.controller.model.spec.ClusterSpec;
+import io.davit.controller.plan.step.Approval;
+import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.Plan;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The operations of this controller: at most one runs per cluster, each on a thread of its own.
+ * After a start of the controller {@link #resumeAll} runs on with those that ran.
+ */
+public final class Operations implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Operations.class);
+
+    private final Executor executor;
+    private final OperationStore store;
+    private final Agents agents;
+    private final Map<String, Running> byCluster = new HashMap<>();
+
+    public Operations(Executor executor, OperationStore store, Agents agents) {
+        this.executor = executor;
+        this.store = store;
+        this.agents = agents;
+    }
+
+    private record Running(OperationFeed feed, Cancellation cancellation, Thread thread) {}
+
+    /** Refused, with the reason for the operator. */
+    public static final class OperationRefusedException extends Exception {
+
+        private static final long serialVersionUID = 1L;
+
+        public OperationRefusedException(String message) {
+            super(message);
+        }
+    }
+
+    /** A plan as an operation would run it: with a pause that the one before did not come to. */
+    public Plan withOwedPause(Plan plan, ClusterSpec spec, Approval approval) {
+        return OwedPause.inherit(plan, spec, approval, store);
+    }
+
+    /** The operation that runs for a cluster now. */
+    public synchronized Optional<OperationRecord> running(String cluster) {
+        return Optional.ofNullable(byCluster.get(cluster))
+                .map(running -> running.feed().operation())
+                .filter(operation -> !operation.state().ended());
+    }
+
+    /**
+     * Runs an operation that is stored as RUNNING.
+     *
+     * @throws OperationRefusedException when another one runs for this cluster; it is named
+     */
+    public void start(OperationRecord operation) throws OperationRefusedException {
+        start(operation, new Cancellation(), false);
+    }
+
+    private synchronized void start(
+            OperationRecord operation, Cancellation cancellation, boolean afterRestart)
+            throws OperationRefusedException {
+        var other = running(operation.cluster());
+        if (other.isPresent()) {
+            throw new OperationRefusedException(
+                    "operation %s is already running on cluster %s; follow it with `davit operations watch %s`"
+                            .formatted(other.get().id(), operation.cluster(), other.get().id()));
+        }
+        var feed = executor.feed(operation);
+        var thread =
+                Thread.ofVirtual()
+                        .name("operation-" + operation.id())
+                        .unstarted(() -> run(feed, cancellation, afterRestart));
+        byCluster.put(operation.cluster(), new Running(feed, cancellation, thread));
+        thread.start();
+    }
+
+    private void run(OperationFeed feed, Cancellation cancellation, boolean afterRestart) {
+        try {
+            executor.run(feed, cancellation, afterRestart);
+        } catch (InterruptedException e) {
+            Thread.currentThread()
+                    .interrupt(); // the controller stops; the store says RUNNING, so it runs on
+            // later
+        } catch (RuntimeException e) {
+            LOG.error(
+                    "operation {} stopped because of an internal error", feed.operation().id(), e);
+            endFailed(feed, e);
+        } finally {
+            synchronized (this) {
+                byCluster.computeIfPresent(
+                        feed.operation().cluster(),
+                        (_, running) -> running.feed() == feed ? null : running);
+            }
+        }
+    }
+
+    /** An operation that runs only in the store would hold up its cluster. */
+    private void endFailed(OperationFeed feed, RuntimeException why) {
+        var end =
+                feed.operation()
+                        .ended(
+                                OperationState.NEEDS_ATTENTION,
+                                List.of(
+                                        Blocker.of(
+                                                "internal error in the controller: " + why,
+                                                "check the controller's log, then resume the"
+                                                        + " operation")),
+                                List.of(),
+                                executor.timer().now());
+        EndRecorder.store("operation " + end.id(), executor.timer(), () -> feed.ended(end));
+    }
+
+    /** Runs on with everything that ran when the controller stopped. */
+    public void resumeAll() throws OperationRefusedException {
+        for (OperationRecord operation : store.list("", Integer.MAX_VALUE)) {
+            if (operation.state() == OperationState.RUNNING
+                    && running(operation.cluster()).isEmpty()) {
+                start(operation, new Cancellation(), true);
+            }
+        }
+    }
+
+    /**
+     * Observes and plans again after NEEDS_ATTENTION, INCOMPLETE, FAILED, CANCELLED or PAUSED. One
+     * that waits for its maintenance window goes on outside of it.
+     */
+    public OperationRecord resume(String id) throws OperationRefusedException {
+        var operation = ended(id);
+        if (operation.state() == OperationState.DONE
+                || operation.state() == OperationState.NEEDS_APPROVAL) {
+            throw new OperationRefusedException(
+                    "cannot resume operation " + id + ": its state is " + operation.state());
+        }
+        return again(
+                operation.running(operation.envelope()),
+                ClosedWindow.holds(operation)
+                        ? new Cancellation().outsideWindow()
+                        : new Cancellation());
+    }
+
+    /**
+     * Has it go on if it waits for its maintenance window, and nothing else runs on its cluster.
+     */
+    public synchronized void windowOpens(String id) throws OperationRefusedException {
+        var operation = find(id);
+        if (ClosedWindow.holds(operation) && running(operation.cluster()).isEmpty()) {
+            var running = operation.running(operation.envelope());
+            store.save(running);
+            // the controller may have just started, and its hosts be on their way back
+            start(running, new Cancellation(), true);
+        }
+    }
+
+    /** Accepts the steps that parked it. */
+    public OperationRecord approve(String id) throws OperationRefusedException {
+        var operation = ended(id);
+        if (operation.state() != OperationState.NEEDS_APPROVAL) {
+            throw new OperationRefusedException(
+                    "cannot approve operation " + id + ": its state is " + operation.state());
+        }
+        return again(
+                operation.running(operation.envelope().with(operation.outsideEnvelope())),
+                new Cancellation());
+    }
+
+    private synchronized OperationRecord again(OperationRecord operation, Cancellation cancellation)
+            throws OperationRefusedException {
+        var newer = newerThan(operation);
+        if (newer.isPresent()) {
+            throw new OperationRefusedException(
+                    "cannot continue operation %s: the newer operation %s has replaced it"
+                            .formatted(operation.id(), newer.get().id()));
+        }
+        var other = running(operation.cluster());
+        if (other.isPresent()) {
+            throw new OperationRefusedException(
+                    "operation " + other.get().id() + " is already running");
+        }
+        store.save(operation);
+        start(operation, cancellation, false);
+        return operation;
+    }
+
+    /** One that has changed the cluster since; while it is paused, or was, none does. */
+    private Optional<OperationRecord> newerThan(OperationRecord operation) {
+        var stored = store.find(operation.id()).orElseThrow();
+        return stored.state() == OperationState.PAUSED
+                ? Optional.empty()
+                : store.list(operation.cluster(), Integer.MAX_VALUE).stream()
+                        .takeWhile(it -> !it.id().equals(operation.id()))
+                        .filter(it ->
+                                changesSomething(it)
+                                        && !it.lastAtWork().isBefore(stored.lastAtWork()))
+                        .findFirst();
+    }
+
+    /** A snapshot, which may be taken by the clock, is in nobody's way. */
+    private static boolean changesSomething(OperationRecord operation) {
+        return operation.approval().snapshot().isEmpty();
+    }
+
+    private OperationRecord ended(String id) throws OperationRefusedException {
+        var operation = find(id);
+        if (!operation.state().ended()) {
+            throw new OperationRefusedException("operation " + id + " is already running");
+        }
+        return operation;
+    }
+
+    private OperationRecord find(String id) throws OperationRefusedException {
+        return store.find(id)
+                .orElseThrow(() -> new OperationRefusedException("there is no operation " + id));
+    }
+
+    /**
+     * No further step starts; of those in hand, what only waits ends at once, and the others end.
+     */
+    public OperationRecord cancel(String id) throws OperationRefusedException {
+        var paused = endPaused(id);
+        return paused.isPresent() ? paused.get() : stop(id, Cancellation::ask);
+    }
+
+    /**
+     * The same until somebody resumes it; the cluster is kept for that.
+     *
+     * @param by whom, for people
+     */
+    public OperationRecord pause(String id, String by) throws OperationRefusedException {
+        var held = holdBeyondWindow(id, by);
+        return held.isPresent() ? held.get() : stop(id, it -> it.pause(by));
+    }
+
+    private synchronized Optional<OperationRecord> holdBeyondWindow(String id, String by)
+            throws OperationRefusedException {
+        var held =
+                Optional.of(find(id))
+                        .filter(ClosedWindow::holds)
+                        .map(it -> it.pausedBy(by, executor.timer().now()));
+        held.ifPresent(store::save);
+        return held;
+    }
+
+    private synchronized Optional<OperationRecord> endPaused(String id)
+            throws OperationRefusedException {
+        var paused = Optional.of(find(id)).filter(it -> it.state() == OperationState.PAUSED);
+        var ended =
+                paused.map(it ->
+                        it.ended(
+                                OperationState.CANCELLED,
+                                List.of(),
+                                List.of(),
+                                executor.timer().now()));
+        ended.ifPresent(store::save);
+        return ended;
+    }
+
+    private OperationRecord stop(String id, Consumer<Cancellation> how)
+            throws OperationRefusedException {
+        var operation = find(id);
+        var feed = ask(operation, how);
+        for (StepRecord step : feed.steps()) {
+            if (step.state() == StepState.RUNNING && !Cancellation.givesBack(step.step())) {
+                step.step().hostId().ifPresent((HostId host) -> agents.cancel(host, id));
+            }
+        }
+        return feed.operation();
+    }
+
+    private synchronized OperationFeed ask(OperationRecord operation, Consumer<Cancellation> how)
+            throws OperationRefusedException {
+        var running = Optional.ofNullable(byCluster.get(operation.cluster()));
+        if (running.isEmpty() || !running.get().feed().operation().id().equals(operation.id())) {
+            throw new OperationRefusedException(
+                    "cannot stop operation "
+                            + operation.id()
+                            + ": its state is "
+                            + operation.state());
+        }
+        how.accept(running.get().cancellation());
+        return running.get().feed();
+    }
+
+    /**
+     * Tells a listener everything from now on, beginning with a snapshot; of an operation that has
+     * ended, only that.
+     *
+     * @return ends the watch
+     */
+    public Runnable watch(String id, OperationListener listener) throws OperationRefusedException {
+        var operation = find(id);
+        Optional<Running> running;
+        synchronized (this) {
+            running =
+                    Optional.ofNullable(byCluster.get(operation.cluster()))
+                            .filter(r -> r.feed().operation().id().equals(id));
+        }
+        if (running.isPresent()) {
+            var feed = running.get().feed();
+            feed.watch(listener);
+            return () -> feed.unwatch(listener);
+        }
+        var now = find(id);
+        listener.snapshot(now, store.steps(id));
+        listener.ended(now, store.steps(id));
+        return () -> {};
+    }
+
+    /** The steps of an operation; of one that runs with what they say at this moment. */
+    public List<StepRecord> steps(String id) {
+        Optional<Running> running;
+        synchronized (this) {
+            running =
+                    byCluster.values().stream()
+                            .filter(it -> it.feed().operation().id().equals(id))
+                            .findFirst();
+        }
+        return running.map(it -> it.feed().steps()).orElseGet(() -> store.steps(id));
+    }
+
+    /** Stops all threads; what ran is stored as RUNNING and runs on at the next start. */
+    @Override
+    public void close() {
+        List<Thread> threads;
+        synchronized (this) {
+            threads = byCluster.values().stream().map(Running::thread).toList();
+        }
+        threads.forEach(Thread::interrupt);
+        for (Thread thread : threads) {
+            try {
+                thread.join(java.time.Duration.ofSeconds(30));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+        }
+    }
+}

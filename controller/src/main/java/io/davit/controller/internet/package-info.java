@@ -1,8 +1,0 @@
-/**
- * How places outside of the site are asked: the HTTP client for them, and the proxy on the way.
- * What is asked for does not enter.
- */
-@NullMarked
-package io.davit.controller.internet;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Facts about Kubernetes that are compiled in. */
-@NullMarked
-package io.davit.controller.kubernetes;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Facts about Kubernetes that are compiled in. */
+@NullMarked
+package io.davit.controller.model.kubernetes;
+
+import org.jspecify.annotations.NullMarked;

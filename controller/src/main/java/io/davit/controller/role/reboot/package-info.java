@@ -1,8 +1,0 @@
-/**
- * Hosts that boot anew, whatever roles they have. What a reboot takes from each role, and when that
- * is well again, may enter. Pure.
- */
-@NullMarked
-package io.davit.controller.role.reboot;
-
-import org.jspecify.annotations.NullMarked;

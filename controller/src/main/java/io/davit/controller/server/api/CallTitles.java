@@ -1,0 +1,73 @@
+package io.davit.controller.server.api;
+
+import io.davit.controller.plan.step.AgentWork.RunAction;
+import io.davit.controller.plan.step.ProbeCall;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Names the actions and probes of the agent's profiles for people. */
+final class CallTitles {
+
+    private CallTitles() {}
+
+    /**
+     * @param host the host that the action affects, which need not be the host that runs it
+     */
+    static String action(RunAction call, String host) {
+        String name = call.args().getOrDefault("name", host);
+        String server = call.args().getOrDefault("server", "");
+        return switch (call.action()) {
+            case "node-cordon" -> "cordon node " + name;
+            case "node-uncordon" -> "uncordon node " + name;
+            case "node-drain", "node-evict" -> "drain node " + name;
+            case "node-delete" -> "delete node " + name;
+            case "node-label" -> "set the labels and taints of node " + name;
+            case "node-forget-password" -> "delete the node password Secret of " + name;
+            case "admit-next-token" -> "make K3s accept the new server token";
+            case "refuse-earlier-tokens" -> "revoke the old server tokens";
+            case "take-restored-datastore" -> "prepare K3s for the restored etcd data";
+            case "run-job" ->
+                    "run a Job from CronJob %s/%s".formatted(call.args().get("namespace"), name);
+            case "member-add" -> "add " + host + " to etcd as a learner";
+            case "member-promote" -> "promote " + host + " to a voting etcd member";
+            case "member-remove" -> "remove etcd member " + host;
+            case "downgrade-enable" -> "enable the etcd downgrade to " + call.args().get("to");
+            case "downgrade-cancel" -> "cancel the etcd downgrade";
+            case "lb-drain" -> "drain server " + server + " in HAProxy";
+            case "lb-ready" -> "enable server " + server + " in HAProxy";
+            default -> "run action " + call.action();
+        };
+    }
+
+    static String waitFor(List<ProbeCall> probes) {
+        return probes.stream()
+                .map(CallTitles::awaited)
+                .distinct()
+                .collect(Collectors.joining(" and ", "wait for ", ""));
+    }
+
+    private static String awaited(ProbeCall call) {
+        var args = call.args();
+        String node = "node " + args.get("name");
+        return switch (call.probe()) {
+            case "reaches" -> "network connectivity to the other hosts";
+            case "health" -> "etcd to be healthy";
+            case "bootstrap-key" -> "K3s to store its bootstrap data in etcd";
+            case "ping" -> "K3s to respond";
+            case "readyz" -> "the API server";
+            case "kubelet" -> "the kubelet";
+            case "endpoint" ->
+                    "the API endpoint %s:%s".formatted(args.get("address"), args.get("port"));
+            case "node-ready" -> node + " to be Ready";
+            case "node-registered" -> node + " to register";
+            case "node-booted" -> node + " to report the reboot";
+            case "node-version" -> node + " to report " + args.get("version");
+            case "workload" ->
+                    "%s %s/%s".formatted(args.get("kind"), args.get("namespace"), args.get("name"));
+            case "haproxy-serving" -> "HAProxy";
+            case "keepalived-serving" -> "keepalived";
+            case "lb-backend-up" -> "server " + args.get("server") + " to be up in HAProxy";
+            default -> "probe " + call.probe();
+        };
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.davit.controller.cluster.agentupgrade;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package io.davit.controller.cluster.snapshot;
+
+import org.jspecify.annotations.NullMarked;

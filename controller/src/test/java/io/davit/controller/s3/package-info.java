@@ -1,5 +1,0 @@
-/** A store that speaks S3's protocol, as far as tests need one, and tests of the package. */
-@NullMarked
-package io.davit.controller.s3;
-
-import org.jspecify.annotations.NullMarked;

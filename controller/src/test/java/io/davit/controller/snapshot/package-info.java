@@ -1,4 +1,0 @@
-@NullMarked
-package io.davit.controller.snapshot;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package io.davit.controller.store;
-
-class InMemoryStoreTest extends StateStoreContract {
-
-    @Override
-    StateStore open() {
-        return new InMemoryStore();
-    }
-}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.davit.controller.upgrade;
-
-import org.jspecify.annotations.NullMarked;
