@@ -1,7 +1,7 @@
 /**
- * What controller and agent share: identities and their grammars, secrets, digests, atomic files,
- * the lock on a state folder, the quorum guard. Small value types and pure functions may enter.
- * What only one of the two needs stays there, and no type of a third party appears in the API.
+ * Code that the controller and the agent share: identities, secrets, digests, atomic files, the
+ * state lock and the etcd quorum guard. Contains only small value types and functions, and no
+ * third-party type appears in its API.
  */
 @NullMarked
 package io.davit.common;

@@ -1,7 +1,7 @@
 /**
- * The davit command: reads what a person typed, asks the controller, shows the answer. Commands,
- * tables and exit codes may enter; decisions belong to the controller, and secrets are shown only
- * where they are what was asked for.
+ * The entry point of the {@code davit} command: the list of commands, aliases, global options and
+ * argument errors. The commands are in the subpackages. They call the controller and print its
+ * answers, and make no decisions about clusters.
  */
 @NullMarked
 package io.davit.cli;

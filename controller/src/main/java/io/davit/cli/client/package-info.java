@@ -1,6 +1,6 @@
 /**
- * How the command line reaches the controller: credential, connection, and what a refusal means for
- * a person and for a script. What is asked, and how answers are shown, does not belong here.
+ * Connects the command to a controller: contexts, credentials, TLS, and the translation of gRPC
+ * errors into messages and exit codes.
  */
 @NullMarked
 package io.davit.cli.client;

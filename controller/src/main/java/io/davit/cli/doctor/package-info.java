@@ -1,7 +1,6 @@
 /**
- * What may be in the way of an operator, or of a controller on its host, before anything is
- * installed or when something does not work. Only reads. Machines and controllers are seen through
- * small interfaces, so that tests can make them ill.
+ * Read-only checks of an operator's machine and of the controller's machine. Machines are read
+ * through small interfaces, so that tests can simulate faults.
  */
 @NullMarked
 package io.davit.cli.doctor;

@@ -1,7 +1,4 @@
-/**
- * Where a path leads that a person names and that somebody else may change meanwhile. What is in
- * files, the controller and the command line do not enter.
- */
+/** Resolves a path that the user names, and refuses links that another user could change. */
 @NullMarked
 package io.davit.cli.folder;
 

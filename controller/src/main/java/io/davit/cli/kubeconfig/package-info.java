@@ -1,7 +1,6 @@
 /**
- * What becomes of a kubeconfig on the operator's machine: merged into the file that kubectl reads,
- * written for its owner alone, and tried by a real call. Files and TLS may enter; the controller
- * and the command line do not.
+ * Requests a kubeconfig, writes or merges it with safe permissions, and tests it against the API
+ * server.
  */
 @NullMarked
 package io.davit.cli.kubeconfig;

@@ -1,7 +1,6 @@
 /**
- * What is written about the commands: completion, manual pages, the reference. Everything is made
- * from the commands' own description, so that nothing is said twice. No controller is asked and no
- * other command is run; the commands themselves load nothing of this.
+ * Generates shell completion, manual pages and the command reference from the commands'
+ * annotations. Calls no controller.
  */
 @NullMarked
 package io.davit.cli.manual;

@@ -1,7 +1,4 @@
-/**
- * Reads the logs of hosts and collects support bundles. Uses only the operator API, and must not
- * depend on the command classes.
- */
+/** Reads the logs of hosts and collects support bundles, using only the operator API. */
 @NullMarked
 package io.davit.cli.support;
 

@@ -1,7 +1,6 @@
 /**
- * How plans, operations and clusters look to a person: from the messages of the operators' service
- * to text. Pure functions of messages, width and time enter; nothing here talks to the controller
- * or reads a clock.
+ * Renders plans, operations and cluster status as text. Pure functions of API messages: nothing
+ * here calls the controller or reads a clock.
  */
 @NullMarked
 package io.davit.cli.view;

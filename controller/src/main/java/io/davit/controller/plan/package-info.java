@@ -1,7 +1,6 @@
 /**
- * The plan as a value, and the pure function that makes it from what is wanted and what is seen.
- * Steps, reasons, contents by reference and the order of work may enter. No secret, clock, file,
- * network or generated type may; execution interprets a plan elsewhere.
+ * The planner: a pure function from a spec and an observation to a plan. The subpackages contain
+ * its phases. No code in this area may use a secret, clock, file, network or generated type.
  */
 @NullMarked
 package io.davit.controller.plan;

@@ -1,6 +1,6 @@
 /**
- * What would be in the way of a host's roles, told before anything is installed or enrolled. Looks
- * through the same eyes as the agent's observations, and changes nothing.
+ * Read-only checks of whether a machine can be a host. They work before the agent is installed or
+ * enrolled.
  */
 @NullMarked
 package io.davit.agent.doctor;

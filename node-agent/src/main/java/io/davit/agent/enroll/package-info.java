@@ -1,8 +1,6 @@
 /**
- * How this machine becomes a host: a join token is found, the controller is recognised by the
- * token's pin, a key made here is certified, and the token is destroyed once the identity has held
- * a session. Nothing here acts on the host, and the token's secret leaves this package only towards
- * a controller that was recognised.
+ * Exchanges a join token for a certificate, and renews that certificate. The token is sent only to
+ * a controller whose CA matches it.
  */
 @NullMarked
 package io.davit.agent.enroll;

@@ -1,8 +1,6 @@
 /**
- * Probes: what a role's services say of themselves, read now, with a deadline, errors in one line;
- * the monitor that reads them again and again and reports what it finds; and the reading of etcd's
- * members that the quorum guard judges by. Nothing here changes the host or waits for a service to
- * become better.
+ * Probes that read the state of a role's services within a deadline, and the monitor that runs them
+ * periodically. Changes nothing on the host.
  */
 @NullMarked
 package io.davit.agent.health;

@@ -1,8 +1,6 @@
 /**
- * What the agent must still know after a crash: the journal (what was begun and how it ended, the
- * epoch, results nobody has acknowledged) and the ledger (what Davit made on this host). Both are
- * fsynced before anything is done that they speak of. Contents of files, and secrets of any kind,
- * never come here.
+ * State that must survive a crash: the journal of steps and the ledger of what Davit installed.
+ * Both are synced before the host is changed, and neither contains secrets.
  */
 @NullMarked
 package io.davit.agent.journal;

@@ -1,6 +1,6 @@
 /**
- * JSON as trees of Jackson's nodes, read and written by its streams. Nothing else belongs here, and
- * nobody else uses Jackson's mapper: it costs each agent 500 classes.
+ * Reads and writes JSON trees with Jackson's streaming API. The agent avoids Jackson's mapper,
+ * which would load about 500 more classes.
  */
 @NullMarked
 package io.davit.agent.json;

@@ -1,6 +1,6 @@
 /**
- * The agent as a program: its command line, its configuration, its log, and the one place where all
- * parts are put together. Nothing else belongs here, and nothing imports it.
+ * The agent's command line, configuration, logging and wiring. No other package depends on this
+ * one.
  */
 @NullMarked
 package io.davit.agent.main;

@@ -1,7 +1,6 @@
 /**
- * What is so on this host: facts, and per role the inventory; and the read-only view of a host that
- * checks are made on, live or with an overlay of what earlier steps would have done. Nothing here
- * can change a host, and nothing here decides what to do.
+ * Reads the host's facts and what each role has installed. Also offers a read-only view of the host
+ * as earlier steps would leave it, for previews. Cannot change the host.
  */
 @NullMarked
 package io.davit.agent.observe;

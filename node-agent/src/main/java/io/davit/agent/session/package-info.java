@@ -1,7 +1,6 @@
 /**
- * The one connection to the controller: dialled, held, dialled again. It carries questions and work
- * to the engine and answers and results back, and decides nothing about them; losing it stops no
- * work. Nothing here touches the host.
+ * Keeps the connection to the controller, and passes requests to the step engine. Running steps
+ * continue if the connection is lost.
  */
 @NullMarked
 package io.davit.agent.session;

@@ -1,7 +1,6 @@
 /**
- * The seams to the host: files, systemd, programs, transient units, the network, facts, time. Each
- * has a view that only reads where checks need one. What the seams are used for is decided
- * elsewhere; nothing here knows a role, a slot or a step.
+ * Small interfaces to the host: files, systemd, processes, the network and time. Knows nothing
+ * about roles or steps.
  */
 @NullMarked
 package io.davit.agent.system;

@@ -1,7 +1,6 @@
 /**
- * Bundles for sites without a network: releases, their checksums and OS packages in one tar. Made
- * on a machine that has a network, without a controller; read whole before anything of it is kept.
- * Files, apt and the artifact store may enter; no network of its own, no planning.
+ * Exports and imports air-gap bundles: releases, checksums and OS packages in one archive. An
+ * import verifies the whole bundle before it stores anything.
  */
 @NullMarked
 package io.davit.controller.artifact.bundle;

@@ -1,8 +1,4 @@
-/**
- * Published files: where they are, what their publisher says of them, and the verified copies that
- * hosts fetch. Sources, checksums and downloads may enter; which file goes where is the planner's,
- * who may fetch it the executor's.
- */
+/** Downloads K3s and etcd, verifies their checksums, and stores the files that hosts fetch. */
 @NullMarked
 package io.davit.controller.artifact.cache;
 

@@ -1,7 +1,4 @@
-/**
- * How places outside of the site are asked: the HTTP client for them, and the proxy on the way.
- * What is asked for does not enter.
- */
+/** The HTTP client and proxy settings for requests to outside servers. */
 @NullMarked
 package io.davit.controller.artifact.http;
 

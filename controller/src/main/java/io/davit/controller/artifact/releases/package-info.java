@@ -1,8 +1,4 @@
-/**
- * Which versions can be had: the channel server, the list of releases, a directory, the table of
- * etcd versions, and what was once answered, with its age. Sources and their answers may enter;
- * fetching what they name is {@code artifact}'s, choosing for a cluster {@code cluster}'s.
- */
+/** Finds out which K3s and etcd versions are available, and caches the answers. */
 @NullMarked
 package io.davit.controller.artifact.releases;
 

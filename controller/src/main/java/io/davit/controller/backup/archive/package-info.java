@@ -1,8 +1,6 @@
 /**
- * Not losing the controller: an encrypted copy of what cannot be made again, the way back from it,
- * and adopt mode, in which a restored controller looks and does nothing until a person has seen
- * what differs. Only files of this host and the state may enter; nothing here leaves over the
- * network but the list of differences.
+ * Writes and restores encrypted backups of the controller and exports of etcd snapshots. Also
+ * implements adopt mode, in which a restored controller is read-only.
  */
 @NullMarked
 package io.davit.controller.backup.archive;

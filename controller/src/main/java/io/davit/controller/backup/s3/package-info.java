@@ -1,7 +1,4 @@
-/**
- * Objects in a bucket, by the protocol of Amazon's S3, which many stores speak. Requests, their
- * signatures and what refusals mean may enter; what is stored, and why, may not.
- */
+/** A small client for S3-compatible object stores. */
 @NullMarked
 package io.davit.controller.backup.s3;
 

@@ -1,7 +1,6 @@
 /**
- * Whether snapshots of clusters' etcd can be restored, found out by restoring them on the
- * controller's own host. Processes may enter, and the plain content of a snapshot, in one folder
- * that is emptied afterwards; nothing here reaches a cluster or its hosts.
+ * Tests etcd snapshots by restoring them in a temporary directory on the controller's machine.
+ * Never contacts a cluster.
  */
 @NullMarked
 package io.davit.controller.backup.verify;

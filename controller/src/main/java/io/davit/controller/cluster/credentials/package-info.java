@@ -1,7 +1,6 @@
 /**
- * What a cluster's own keys are for: its authorities, tokens and passwords, made once, kept sealed,
- * given out by version, and what they sign. The controller's own hierarchy is in {@code pki}; who
- * may ask is decided elsewhere.
+ * Creates and stores a cluster's CAs, tokens and passwords, encrypted and by version, and issues
+ * its certificates.
  */
 @NullMarked
 package io.davit.controller.cluster.credentials;

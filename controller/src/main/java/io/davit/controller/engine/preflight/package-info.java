@@ -1,7 +1,6 @@
 /**
- * What only the cluster's own API knows and speaks against a plan, looked for before it is begun:
- * questions to servers, and what follows from the answers. A plan's steps are taken as they are;
- * nothing here changes them, or a cluster.
+ * Asks the Kubernetes API about risks before a plan starts, such as Pods that block a drain and
+ * deprecated APIs. Changes neither the plan nor the cluster.
  */
 @NullMarked
 package io.davit.controller.engine.preflight;

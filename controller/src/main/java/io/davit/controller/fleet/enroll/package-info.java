@@ -1,8 +1,4 @@
-/**
- * How a machine becomes a host, and what is known of it from then on: tokens, enrolment, approval,
- * removal. Host and token records and the calls on them may enter; sessions of enrolled hosts and
- * what is done on them may not.
- */
+/** Join tokens and the records of hosts: enrollment, approval, certificate renewal and removal. */
 @NullMarked
 package io.davit.controller.fleet.enroll;
 

@@ -1,8 +1,4 @@
-/**
- * What the hosts report of themselves without being asked: the newest report of each, kept in
- * memory, and the names of what stands in it. Reports enter as our own types; nothing here asks a
- * host, decides about work or is stored.
- */
+/** Keeps the newest health report of each host, and recent host events, in memory. */
 @NullMarked
 package io.davit.controller.fleet.health;
 

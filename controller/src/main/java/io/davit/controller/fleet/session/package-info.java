@@ -1,7 +1,6 @@
 /**
- * The one way from the controller to the hosts: {@code Agents} and its types, and its
- * implementations. What a session needs may enter; what to do and in which order is decided
- * elsewhere.
+ * The gRPC sessions with agents, behind the interface {@code Agents}. Converts between wire
+ * messages and the controller's types, and limits what an agent can send.
  */
 @NullMarked
 package io.davit.controller.fleet.session;

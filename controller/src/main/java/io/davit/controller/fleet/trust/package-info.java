@@ -1,7 +1,4 @@
-/**
- * How Davit's own authorities are replaced: the steps, who has followed, and who would be cut off.
- * What authorities are and sign is in {@code pki}; those of clusters have nothing to do with it.
- */
+/** Rotates Davit's own CAs, and tracks which hosts and operators have the new certificates. */
 @NullMarked
 package io.davit.controller.fleet.trust;
 

@@ -1,4 +1,4 @@
-/** Facts about Kubernetes that are compiled in. */
+/** Built-in facts about Kubernetes, such as the flags and feature gates of its components. */
 @NullMarked
 package io.davit.controller.model.kubernetes;
 

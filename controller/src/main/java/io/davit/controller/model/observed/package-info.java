@@ -1,7 +1,6 @@
 /**
- * What the hosts say is so: facts, per role the inventory, and its age. Immutable values without
- * any behaviour but look-up may enter. Nothing here talks to a host, reads a clock or decides
- * anything.
+ * Immutable values that describe what hosts and the Kubernetes API reported: facts, installed files
+ * and units, and nodes.
  */
 @NullMarked
 package io.davit.controller.model.observed;

@@ -1,7 +1,6 @@
 /**
- * The cluster as a person wants it: reading the file with all its problems at once, and comparing
- * it with the accepted one. Text in, values and problems out. No file, network, clock or host is
- * looked at.
+ * Parses and validates a cluster spec, reports all problems at once, and compares a spec with the
+ * accepted one. Pure: uses no file, network or clock.
  */
 @NullMarked
 package io.davit.controller.model.spec;

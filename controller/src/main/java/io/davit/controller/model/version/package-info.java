@@ -1,7 +1,6 @@
 /**
- * Versions of what is installed: their grammars, their order, what their publishers' answers say,
- * which of them go together. Pure values; where releases are asked for and fetched is not known
- * here.
+ * K3s and etcd versions: their syntax, order and compatibility. Pure values; {@code
+ * artifact.releases} finds out which versions exist.
  */
 @NullMarked
 package io.davit.controller.model.version;

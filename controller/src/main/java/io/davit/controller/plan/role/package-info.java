@@ -1,7 +1,6 @@
 /**
- * What the roles have in common: where things are by agreement with the agent's profiles. One
- * package below this one per role holds its part of a plan and its files' text. Pure: facts and
- * spec in, steps and text out.
+ * The names and certificate profiles that all roles share with the agent. Each subpackage plans one
+ * role and renders its files. Roles depend on each other only through milestones of the plan.
  */
 @NullMarked
 package io.davit.controller.plan.role;

@@ -1,7 +1,6 @@
 /**
- * Who may call what: the identity of a peer, the one table of all methods, and the gate that every
- * call goes through. What a call does, and how sockets are opened, stays outside; identities come
- * from certificates only, never from messages.
+ * Authenticates and authorizes every gRPC call against one table of methods. A caller's identity
+ * comes from its certificate, never from a message.
  */
 @NullMarked
 package io.davit.controller.security.access;

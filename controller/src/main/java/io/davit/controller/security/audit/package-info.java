@@ -1,7 +1,6 @@
 /**
- * Who changed what, when: the only way to change the state, and its tamper-evident record. The
- * chain of rows, its check and the rate limit for denied calls may enter; deciding who may do what
- * belongs to {@code access}.
+ * The tamper-evident audit log, and {@code Changes}, which writes a state change and its audit row
+ * in one transaction.
  */
 @NullMarked
 package io.davit.controller.security.audit;

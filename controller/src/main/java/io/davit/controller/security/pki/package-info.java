@@ -1,7 +1,6 @@
 /**
- * Certificate authorities and what they sign: the controller's own hierarchy and one set per
- * cluster. Names, rights and lifetimes are decided here; from a request only the public key is
- * taken. Deciding who may ask does not belong here.
+ * Certificate authorities and the certificates that they issue. Names, key usage and lifetimes are
+ * set here; only the public key is taken from a request.
  */
 @NullMarked
 package io.davit.controller.security.pki;

@@ -1,7 +1,6 @@
 /**
- * The operators' port: every service on it, and the one way from values to its messages. A service
- * reads the request, asks the package that knows, and answers; nothing is decided here, and no
- * other package of the controller knows these messages.
+ * The gRPC services for operators. A service parses the request, calls the responsible package and
+ * converts the result. No other controller package may use the operator messages.
  */
 @NullMarked
 package io.davit.controller.server.api;

@@ -1,6 +1,6 @@
 /**
- * The controller's listening sockets: TLS, admission by address, and the limits that hold before a
- * call is read. The services on them come from outside; only Prometheus' pages are asked for here.
+ * The controller's listening sockets: TLS, and the connection limits that apply before a request is
+ * read.
  */
 @NullMarked
 package io.davit.controller.server.listen;

@@ -1,7 +1,6 @@
 /**
- * What Prometheus is told: metrics of the controller, the clusters and each host, and the list of
- * targets. Everything comes from what the controller has in memory or in its state; no scrape asks
- * a host. Paths enter and texts leave; who may ask is decided before.
+ * The Prometheus metrics and service discovery. A scrape reads only the controller's memory and
+ * state, and never contacts a host.
  */
 @NullMarked
 package io.davit.controller.server.metrics;

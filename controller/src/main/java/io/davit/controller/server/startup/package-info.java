@@ -1,7 +1,6 @@
 /**
- * Puts the controller together and runs it: configuration, listeners, and the one graph of objects
- * in start order. Wiring and what belongs to a process (sockets, lock, signals) may enter; what the
- * controller decides may not.
+ * Reads the configuration, creates the controller's objects in start order, and manages the
+ * process.
  */
 @NullMarked
 package io.davit.controller.server.startup;

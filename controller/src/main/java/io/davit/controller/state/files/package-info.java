@@ -1,7 +1,4 @@
-/**
- * Folders that somebody else may change while they are read and written, and the room on their
- * disks. Files may enter; what is in them, the state and the command line do not.
- */
+/** Safe access to directories that another user could change, and reservations of disk space. */
 @NullMarked
 package io.davit.controller.state.files;
 

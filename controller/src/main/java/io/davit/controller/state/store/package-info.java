@@ -1,7 +1,6 @@
 /**
- * The controller's state: small documents under keys, changed by compare-and-swap over several keys
- * at once, and the sealing of secrets before they reach it. Storage engines, document encoding and
- * tables may enter; what the documents mean to a cluster, gRPC and generated types may not.
+ * The controller's state: JSON documents under keys, with transactions by compare-and-swap, and the
+ * encryption of secrets. Knows nothing about what the documents mean.
  */
 @NullMarked
 package io.davit.controller.state.store;

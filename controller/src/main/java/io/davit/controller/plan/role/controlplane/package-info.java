@@ -1,7 +1,6 @@
 /**
- * The role of k3s servers: the first one alone, then the others; configuration, CAs, tokens. Its
- * steps and the text of its files may enter. Pure; nothing of another role is known here but
- * milestones of the plan.
+ * Plans K3s servers: the first server alone, then the others, with their configuration, CAs and
+ * tokens.
  */
 @NullMarked
 package io.davit.controller.plan.role.controlplane;

@@ -1,7 +1,4 @@
-/**
- * The role of etcd members: bootstrap, configuration, certificates. Its steps and the text of its
- * files may enter. Pure; nothing of another role is known here but milestones of the plan.
- */
+/** Plans etcd members: the bootstrap, membership changes, configuration and certificates. */
 @NullMarked
 package io.davit.controller.plan.role.etcd;
 

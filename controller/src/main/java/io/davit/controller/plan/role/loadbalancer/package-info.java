@@ -1,7 +1,6 @@
 /**
- * The role that stands before the control plane: HAProxy, and keepalived where there is a virtual
- * IP. Its steps and the text of its files may enter. Pure; of other roles only the spec's hosts are
- * known here.
+ * Plans the load balancers in front of the API servers: HAProxy, and keepalived if the cluster has
+ * a virtual IP.
  */
 @NullMarked
 package io.davit.controller.plan.role.loadbalancer;

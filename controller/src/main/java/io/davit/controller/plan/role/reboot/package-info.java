@@ -1,7 +1,4 @@
-/**
- * Hosts that boot anew, whatever roles they have. What a reboot takes from each role, and when that
- * is well again, may enter. Pure.
- */
+/** Plans rolling reboots for hosts with any combination of roles. */
 @NullMarked
 package io.davit.controller.plan.role.reboot;
 

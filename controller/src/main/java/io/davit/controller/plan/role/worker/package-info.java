@@ -1,7 +1,4 @@
-/**
- * The role of k3s agents: configuration, token, joining. Its steps and the text of its files may
- * enter. Pure; nothing of another role is known here but milestones of the plan.
- */
+/** Plans K3s workers: their configuration, token and joining. */
 @NullMarked
 package io.davit.controller.plan.role.worker;
 

@@ -1,0 +1,5 @@
+/** Commands that take, export, import and restore etcd snapshots. */
+@NullMarked
+package io.davit.cli.etcd;
+
+import org.jspecify.annotations.NullMarked;
