@@ -45,6 +45,7 @@
     <slf4j.version>2.0.18</slf4j.version>
     <logback.version>1.5.21</logback.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <awssdk.version>2.59.7</awssdk.version>
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.52.0</errorprone.version>
@@ -164,6 +165,11 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
         <version>${commons-compress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${java-diff-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>

@@ -18,8 +18,18 @@ final class UnifiedDiffTest {
                                 "1\n2\n3\n4\nfive\n6\n7\n8\n9\n"))
                 .isEqualTo("--- /f\n+++ /f\n@@ -2,7 +2,7 @@\n 2\n 3\n 4\n-5\n+five\n 6\n 7\n 8\n");
         assertThat(UnifiedDiff.of("/f", "", "a\n"))
-                .isEqualTo("--- /dev/null\n+++ /f\n@@ -1,0 +1,1 @@\n+a\n");
+                .isEqualTo("--- /dev/null\n+++ /f\n@@ -0,0 +1,1 @@\n+a\n");
         assertThat(UnifiedDiff.of("/f", "a\n", "a\n")).isEmpty();
+    }
+
+    @Test
+    void aVeryLongTextIsShownAsReplacedCompletely() {
+        String before = "a\n".repeat(2_001);
+
+        String diff = UnifiedDiff.of("/f", before, before + "b\n");
+
+        assertThat(changed(diff, '-')).isEqualTo(2_001);
+        assertThat(changed(diff, '+')).isEqualTo(2_002);
     }
 
     @Test
