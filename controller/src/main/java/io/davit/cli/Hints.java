@@ -12,8 +12,8 @@ final class Hints {
     private static final String[][] HINTS = {
         {
             "get|list|ls",
-            "run davit get with one of hosts, clusters, operations, events, agents, artifacts,"
-                    + " snapshots, versions, tokens, operators or contexts"
+            "run davit get with one of these words: hosts, clusters, operations, events, agents,"
+                    + " artifacts, snapshots, versions, tokens, operators or contexts"
         },
         {"describe|inspect", "run davit why with the name of one host, cluster or operation"},
         {
@@ -99,7 +99,7 @@ final class Hints {
         },
         {
             ".* --context",
-            "this command does not use a credential, so no context applies; omit --context"
+            "this command does not use a credential, so a context has no effect; omit --context"
         },
     };
 

@@ -222,7 +222,8 @@ class AgentsUpgradeIT {
         var again = upgrade("--version", version);
         assertThat(again.exitCode()).as(again.toString()).isEqualTo(3);
         assertThat(again.out())
-                .containsPattern("an earlier upgrade to build .* was rolled back on this host");
+                .containsPattern(
+                        "an earlier upgrade to agent build .* was rolled back on this host");
         assertThat(agentLives(others)).isEqualTo(lives);
         System.out.printf("%s: told after %d s, 3 other agents untouched%n", name, seconds);
         System.out.println(failed.out());

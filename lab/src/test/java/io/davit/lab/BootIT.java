@@ -222,9 +222,9 @@ class BootIT {
                         + machineId("k1")
                         + " to "
                         + machineId("x1")
-                        + ", so the disk was moved or copied. The identity is kept in"
-                        + " /var/lib/davit/agent/identity.stale. Provide a new join token to enroll"
-                        + " this machine as a new host");
+                        + ", so the disk was moved or copied. The identity (key and certificate) is"
+                        + " kept in /var/lib/davit/agent/identity.stale. Provide a new join token"
+                        + " to enroll this machine as a new host");
         assertThat(lab.exec("x1", "test", "-e", "/var/lib/davit/agent/identity").exitCode())
                 .isNotZero();
         assertThat(lab.exec("x1", "cat", "/var/lib/davit/agent/identity.stale/host").ok())

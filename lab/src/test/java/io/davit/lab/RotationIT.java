@@ -273,7 +273,9 @@ class RotationIT {
         assertThat(scaled.nodes()).doesNotContain("worker-10");
         assertThat(cluster.davit("events").ok())
                 .contains("wiped")
-                .contains("removed worker worker-10 of cluster ha from the host");
+                .contains(
+                        "uninstalled the worker role from the host, which was node worker-10 of"
+                                + " cluster ha");
         String refused =
                 cluster.lab
                         .sh("worker-10", "journalctl -u k3s-agent -o cat --no-pager | tail -n 20")

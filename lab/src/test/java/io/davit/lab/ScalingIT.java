@@ -463,7 +463,7 @@ class ScalingIT {
         assertThat(thief.exitCode()).as(thief.toString()).isEqualTo(3);
         assertThat(thief.toString())
                 .contains("address conflict: agent " + old + " connects from ")
-                .contains("but worker-2 is already bound to machine " + id);
+                .contains("but host worker-2 is already assigned to machine " + id);
 
         lab.sh(
                         "worker-2",

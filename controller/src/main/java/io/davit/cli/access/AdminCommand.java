@@ -27,8 +27,8 @@ import picocli.CommandLine.Spec;
         name = "admin",
         description = {
             "Create the first admin.",
-            "Run this as root on the controller machine. To add more operators, use davit operators"
-                    + " add."
+            "Run this as root on the controller machine. To add more Davit users (operators), use"
+                    + " davit operators add."
         },
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {AdminCommand.New.class},

@@ -97,8 +97,8 @@ public final class AuditCommand extends CommandGroup {
             name = "verify",
             description = {
                 "Check that no audit row was changed, reordered or deleted.",
-                "With a checkpoint from the controller's journal, also detects that the audit log"
-                        + " was truncated or replaced."
+                "With a checkpoint from the controller's systemd journal, this command also detects"
+                        + " that the audit log was truncated or replaced."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit audit verify"})
@@ -109,7 +109,9 @@ public final class AuditCommand extends CommandGroup {
         @Option(
                 names = "--checkpoint",
                 paramLabel = "ROW:MAC",
-                description = "A checkpoint, as printed in the controller's journal.",
+                description =
+                        "An audit checkpoint (ROW:MAC), as printed in the controller's systemd"
+                                + " journal.",
                 defaultValue = "")
         private String checkpoint = "";
 

@@ -59,7 +59,7 @@ public final class CaCommand implements Callable<Integer> {
             out.line("all %d hosts and operators are up to date".formatted(answer.getFollowed()));
         } else {
             out.line(
-                    "%d hosts and operators are up to date; these are not, and would lose access if the rotation finished now:"
+                    "%d hosts and operators are up to date; the following ones are not, and would lose access if the rotation finished now:"
                             .formatted(answer.getFollowed()));
             answer.getWaitingList().forEach(who -> out.line("  " + who));
         }
@@ -68,8 +68,9 @@ public final class CaCommand implements Callable<Integer> {
                     answer.getWaitingCount() == 0
                             ? "  → give Prometheus the root CAs (davit monitoring ca), then run"
                                     + " davit ca finish to stop trusting the other CA"
-                            : "  → run davit ca again until all are up to date, or run davit ca"
-                                    + " rollback to sign with the other CA again");
+                            : "  → repeat davit ca until all hosts and users are up to date. To"
+                                  + " undo the rotation instead, run davit ca rollback to sign with"
+                                  + " the other CA again");
         }
     }
 
@@ -86,9 +87,9 @@ public final class CaCommand implements Callable<Integer> {
                 "Start a rotation to new certificate authorities.",
                 "The new CAs sign all new certificates. The old CAs stay trusted until you run"
                         + " davit ca finish.",
-                "Connected hosts get new certificates within seconds, offline hosts when they"
-                    + " reconnect, and operators with their next command. No connection is closed,"
-                    + " and clusters are not affected."
+                "Connected hosts get new certificates within seconds, and offline hosts when they"
+                    + " reconnect. Davit users get theirs with their next command. No connection is"
+                    + " closed, and clusters are not affected."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit ca rotate"})

@@ -243,7 +243,7 @@ public final class ContextCommand implements Callable<Integer> {
             Path folder = contexts.remove(context);
             out.line("removed context " + context);
             if (Files.exists(folder)) {
-                out.line("its credential in " + folder + " was not deleted or revoked");
+                out.line("the context's credential in " + folder + " was not deleted or revoked");
             }
         }
     }

@@ -142,7 +142,8 @@ public final class CredentialCommand extends CommandGroup {
             try {
                 key = Secret.of(Files.readAllBytes(folder.resolve(REQUESTED)));
             } catch (NoSuchFileException e) {
-                throw new IllegalArgumentException("there is no pending request in " + folder, e);
+                throw new IllegalArgumentException(
+                        "there is no pending credential request in " + folder, e);
             }
             if (!Keys.isPair(Pem.ecPrivateKey(key), all.getFirst().getPublicKey())) {
                 throw new IllegalArgumentException(

@@ -73,8 +73,8 @@ public final class OperatorsCommand implements Callable<Integer> {
                 required = true,
                 description =
                         "The access level: viewer (read-only), maintainer (applies specs and runs"
-                            + " operations, but cannot read secrets or set fields that give root on"
-                            + " hosts) or admin.")
+                            + " operations, but cannot read secrets or set spec fields that give"
+                            + " root access to hosts) or admin.")
         private String access = "";
 
         @Option(
@@ -128,7 +128,7 @@ public final class OperatorsCommand implements Callable<Integer> {
                 throw new CliException(
                         ExitCode.USAGE,
                         "cannot read request " + file + ": " + e.getMessage(),
-                        "ask the operator to run davit credential request on their machine");
+                        "ask the new user to run davit credential request on their machine");
             }
         }
     }
@@ -137,8 +137,8 @@ public final class OperatorsCommand implements Callable<Integer> {
             name = "list",
             description = {
                 "List all operators.",
-                "Shows when each credential expires, and each operator's last call since the"
-                        + " controller started."
+                "Shows when each credential expires, and when each user last called the controller"
+                        + " (only calls since the controller started)."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit operators list"})
@@ -193,8 +193,9 @@ public final class OperatorsCommand implements Callable<Integer> {
             name = "remove",
             description = {
                 "Remove an operator and revoke their credential.",
-                "Takes effect immediately and closes the operator's open calls. The name can be"
-                        + " reused. Only root on the controller machine can remove the last admin."
+                "Takes effect immediately and closes the removed user's running calls to the"
+                    + " controller. The name can be reused. Only root on the controller machine can"
+                    + " remove the last admin."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit operators remove ci"})
@@ -219,7 +220,7 @@ public final class OperatorsCommand implements Callable<Integer> {
                     () -> {
                         out.line("operator " + name + " is removed; their credential is revoked");
                         out.line(
-                                "Tokens and kubeconfigs that this operator created still work."
+                                "Tokens and kubeconfigs that the removed user created still work."
                                     + " Review them with davit token list and davit audit tail.");
                     });
             return ExitCode.OK;

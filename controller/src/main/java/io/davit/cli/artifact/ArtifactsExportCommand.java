@@ -86,10 +86,11 @@ final class ArtifactsExportCommand implements Callable<Integer> {
             paramLabel = "RELEASE[=SOURCES]",
             split = ",",
             description =
-                    "OS releases of the load balancers: debian-12, debian-13, ubuntu-22.04,"
-                        + " ubuntu-24.04, ubuntu-26.04, or none (default: this machine's release)."
-                        + " For a release other than this machine's, append =SOURCES, an apt"
-                        + " sources file for that release.")
+                    "The OS releases of the load balancer hosts, whose packages the bundle"
+                        + " includes: debian-12, debian-13, ubuntu-22.04, ubuntu-24.04,"
+                        + " ubuntu-26.04, or none (default: this machine's release). For a release"
+                        + " other than this machine's, write RELEASE=SOURCES, where SOURCES is an"
+                        + " apt sources file for that release.")
     private List<String> systems = List.of();
 
     @Option(
@@ -138,7 +139,9 @@ final class ArtifactsExportCommand implements Callable<Integer> {
             out.line("wrote %s, %d MiB".formatted(target, made.sizeBytes() >> 20));
             made.contents().forEach(line -> out.line("  " + line));
             if (wanted.systems().isEmpty()) {
-                out.line("  no OS packages: load balancers need an apt repository at the site");
+                out.line(
+                        "  no OS packages in the bundle: load balancer hosts need an apt repository"
+                                + " at the site");
             }
             out.line("sha256 " + made.sha256());
             out.line(

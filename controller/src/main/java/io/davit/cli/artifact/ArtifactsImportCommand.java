@@ -29,7 +29,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Import an air-gap bundle into the controller.",
             "Create the bundle with davit artifacts export. The controller verifies the whole"
-                    + " bundle before it stores any file, and then does not download those files.",
+                    + " bundle before it stores any file, and afterwards uses the imported files"
+                    + " instead of downloading them.",
             "The bundle's contents run as root on every host. Compare its SHA-256 with the one that"
                     + " davit artifacts export printed."
         },

@@ -72,8 +72,8 @@ public record ClusterChange(
             case NEEDS_APPROVAL ->
                     failed(
                             answer,
-                            "The hosts to remove have changed since the approval, so nothing was"
-                                    + " changed. Run the command again to review them.\n"
+                            "The list of hosts to remove is no longer the one that you approved, so"
+                                + " nothing was changed. Run the command again to review them.\n"
                                     + PlanText.removals(answer.getNeedsApproval()));
             case REFUSED -> failed(answer, PlanText.refused(answer.getRefused().getWhyList()));
             case INVALID ->

@@ -19,7 +19,7 @@ public final class RemovalOptions {
             description =
                     "When draining a node for removal, delete the Pods that cannot be evicted: Pods"
                         + " that a PodDisruptionBudget still blocks after 30 s, and Pods that no"
-                        + " controller would re-create.")
+                        + " Kubernetes controller would re-create.")
     private boolean forceDrain;
 
     @Option(
@@ -34,9 +34,9 @@ public final class RemovalOptions {
             names = "--unreachable",
             paramLabel = "NAME",
             description =
-                    "Force-remove this host, which is offline, is no longer in the spec and will"
-                        + " not return. Davit rotates the cluster credentials that the host had."
-                        + " Can be repeated.")
+                    "Force-remove this host. Use it for a host that is offline, is no longer in the"
+                        + " spec and will not return. Davit rotates the cluster credentials that"
+                        + " the host had. Can be repeated.")
     private List<String> unreachable = new ArrayList<>();
 
     public boolean yes() {

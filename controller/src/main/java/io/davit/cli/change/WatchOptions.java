@@ -20,8 +20,8 @@ public final class WatchOptions {
     @Option(
             names = {"-v", "--verbose"},
             description =
-                    "Print every step. The default is a live display on a terminal, and milestones"
-                            + " otherwise.")
+                    "Print every step. The default is a live display on a terminal, and only the"
+                            + " main steps when the output is not a terminal.")
     private boolean verbose;
 
     @Option(

@@ -151,8 +151,8 @@ public final class Connection implements AutoCloseable {
             throw new CliException(
                     ExitCode.USAGE,
                     "cannot use the credential: " + e.getMessage(),
-                    "run davit doctor to check it, or create a new credential with davit admin new"
-                            + " NAME on the controller machine");
+                    "run davit doctor to check the credential, or create a new credential with"
+                            + " davit admin new NAME on the controller machine");
         }
     }
 

@@ -69,8 +69,9 @@ public final class Refusals {
             return new CliException(
                     ExitCode.FAILED,
                     "cannot connect to " + address + ": TLS failed: " + deepest,
-                    "the credential belongs to a different or an earlier controller; check davit"
-                        + " context current, or create a new credential with davit admin new NAME");
+                    "the credential belongs to a different controller, or to an earlier"
+                        + " installation of this one; check davit context current, or create a new"
+                        + " credential with davit admin new NAME");
         }
         return new CliException(
                 ExitCode.UNREACHABLE,

@@ -85,8 +85,8 @@ public final class ClustersCommand implements Callable<Integer> {
             name = "remove",
             description = {
                 "Remove a cluster.",
-                "Stops all its services and makes its hosts unassigned. Nodes are not drained, and"
-                        + " the removal cannot be undone."
+                "Stops all services of the cluster. Its hosts stay enrolled, in no cluster. Nodes"
+                        + " are not drained, and the removal cannot be undone."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -111,7 +111,8 @@ public final class ClustersCommand implements Callable<Integer> {
                 names = "--unreachable",
                 paramLabel = "HOST",
                 description =
-                        "Force-remove this offline host, which must never return. Can be repeated.")
+                        "Force-remove this offline host without waiting for it. Use this only if"
+                                + " the host will never return. Can be repeated.")
         private List<String> unreachable = new ArrayList<>();
 
         @Mixin private OutputOptions output = new OutputOptions();

@@ -24,9 +24,9 @@ import picocli.CommandLine.Option;
         name = "events",
         description = {
             "List recent events.",
-            "Events include operations and the actions of operators. For the time since the"
-                    + " controller started, they also include hosts that connected or disconnected,"
-                    + " and health checks that failed or recovered."
+            "Events include operations and the actions of Davit users. For the time since the"
+                + " controller started, they also include hosts that connected or disconnected, and"
+                + " health checks that failed or recovered."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -115,7 +115,9 @@ public final class EventsCommand implements Callable<Integer> {
                             .filter(event -> event.getAt().getSeconds() >= earliest)
                             .toList();
             if (added.size() >= ListLimits.EVENTS) {
-                output.shortened("events arrive too fast, so some are missing; try --cluster");
+                output.shortened(
+                        "events arrive too fast, so some are missing; add --cluster to watch only"
+                                + " one cluster");
             }
             if (!added.isEmpty()) {
                 out.show(

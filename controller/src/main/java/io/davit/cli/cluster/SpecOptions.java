@@ -22,16 +22,16 @@ final class SpecOptions {
     @Option(
             names = "--rotate-agent-token",
             description =
-                    "Rotate only the token that workers join with. Servers and workers restart, one"
-                            + " server at a time; etcd does not.")
+                    "Rotate only the token that workers join with. Servers restart one at a time,"
+                            + " and workers also restart. etcd does not restart.")
     private boolean rotateAgentToken;
 
     @Option(
             names = "--replace",
             paramLabel = "NAME",
             description =
-                    "Replace the machine of this host, which was lost or reinstalled, with the"
-                            + " machine that now connects from the same address. Can be repeated.")
+                    "Use this if the machine of this host was lost or reinstalled. The machine that"
+                            + " now connects from the same address replaces it. Can be repeated.")
     private List<String> replace = new ArrayList<>();
 
     /** The file's content, read now. */

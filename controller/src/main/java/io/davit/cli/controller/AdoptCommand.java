@@ -37,7 +37,11 @@ import picocli.CommandLine.Option;
         })
 public final class AdoptCommand implements Callable<Integer> {
 
-    @Option(names = "--confirm", description = "End adopt mode. The controller restarts.")
+    @Option(
+            names = "--confirm",
+            description =
+                    "End adopt mode, the read-only mode of a controller that was restored from a"
+                            + " backup. The controller restarts.")
     private boolean confirm;
 
     @Option(
@@ -70,7 +74,7 @@ public final class AdoptCommand implements Callable<Integer> {
 
     private static void print(DifferencesResponse answer, Output out) {
         out.line(
-                "This controller was restored from a backup taken at %s (epoch %d). It is in adopt mode and changes no hosts."
+                "This controller was restored from a backup taken at %s (epoch %d, a counter of controller starts). It is in adopt mode and changes no hosts until you run davit adopt --confirm."
                         .formatted(
                                 Instant.ofEpochSecond(answer.getBackedUpAt().getSeconds()),
                                 answer.getEpoch()));
@@ -109,7 +113,9 @@ public final class AdoptCommand implements Callable<Integer> {
         out.line("Changes that the backup may be missing:");
         answer.getUnknownList().forEach(sentence -> out.line("  - " + sentence));
         out.line("");
-        out.line("next: run davit adopt --confirm, which does not itself change any host");
+        out.line(
+                "next: run davit adopt --confirm to let this controller take over; that command"
+                        + " does not itself change any host");
     }
 
     private int confirm(Output out) {
@@ -128,7 +134,7 @@ public final class AdoptCommand implements Callable<Integer> {
                 answer,
                 () ->
                         out.line(
-                                "adopt mode ended; the controller restarts with epoch %d"
+                                "adopt mode ended; the controller restarts with epoch %d (a counter of controller starts), and can then change hosts again"
                                         .formatted(answer.getEpoch())));
         return ExitCode.OK;
     }

@@ -77,7 +77,14 @@ public final class BackupCommand implements Callable<Integer> {
                             Version.current(),
                             Clock.systemUTC());
             Output out = new Output(command.commandLine().getOut(), Output.Format.text);
-            out.line("wrote backup " + file + " as of " + taken.at() + ", epoch " + taken.epoch());
+            out.line(
+                    "wrote backup "
+                            + file
+                            + " as of "
+                            + taken.at()
+                            + ", controller epoch "
+                            + taken.epoch()
+                            + " (a counter of controller starts)");
             out.line("CA fingerprint " + taken.rootPin());
             out.line("not included: cached artifacts, which are downloaded again when needed");
             if (taken.snapshots() > 0) {

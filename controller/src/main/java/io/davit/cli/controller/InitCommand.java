@@ -43,8 +43,9 @@ public final class InitCommand implements Callable<Integer> {
             required = true,
             split = ",",
             description =
-                    "DNS names and IP addresses at which agents and operators reach the controller."
-                            + " Credentials use the first one.")
+                    "DNS names and IP addresses at which agents and Davit users reach the"
+                            + " controller. The first one is written into users' credentials as the"
+                            + " controller's address.")
     private List<String> names = List.of();
 
     @Option(

@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
             "Restore a controller from a backup.",
             "Run this as root on a machine that has no controller state. To restore a cluster's"
                     + " data, use davit etcd restore.",
-            "The controller starts in adopt mode, and changes no hosts until you run davit adopt"
-                    + " --confirm."
+            "The controller starts in a read-only mode (adopt mode), and changes no hosts until you"
+                    + " run davit adopt --confirm."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -64,7 +64,7 @@ public final class RestoreCommand implements Callable<Integer> {
                             Clock.systemUTC());
             Output out = new Output(command.commandLine().getOut(), Output.Format.text);
             out.line(
-                    "restored the controller from the backup taken at %s (Davit %s, epoch %d)"
+                    "restored the controller from the backup taken at %s (Davit %s, epoch %d, a counter of controller starts)"
                             .formatted(
                                     restored.backedUpAt(), restored.version(), restored.epoch()));
             out.line("CA fingerprint " + restored.rootPin());
@@ -73,8 +73,8 @@ public final class RestoreCommand implements Callable<Integer> {
                             out.line(
                                     "operation "
                                             + id
-                                            + " was running during the backup and now needs"
-                                            + " attention"));
+                                            + " was running when the backup was taken and now needs"
+                                            + " attention; check it with davit operations"));
             out.line("next: run systemctl enable --now davit, then davit adopt");
             return ExitCode.OK;
         } catch (UserPrincipalNotFoundException e) {

@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
         name = "serve",
         description = {
             "Run the controller in the foreground.",
-            "The systemd unit davit.service runs this command. It exits on SIGTERM, and after davit"
-                    + " adopt --confirm so that systemd restarts it."
+            "The systemd unit davit.service runs this command. The command exits on SIGTERM. It"
+                    + " also exits after davit adopt --confirm, so that systemd restarts it."
         },
         footerHeading = "%nExamples:%n",
         footer = {

@@ -71,8 +71,8 @@ public final class ControllerDoctor {
                         ? DoctorFinding.ok("user", "root")
                         : DoctorFinding.warn(
                                 "user",
-                                "not root, so the port owners and the configuration may be"
-                                        + " unreadable",
+                                "not running as root, so this command may be unable to read the"
+                                        + " configuration or to see which processes use the ports",
                                 "run sudo davit doctor controller"));
     }
 
@@ -178,8 +178,8 @@ public final class ControllerDoctor {
                     DoctorFinding.fail(
                             "key file",
                             file + " does not exist",
-                            "the controller cannot decrypt its secrets without it; restore a backup"
-                                    + " with davit restore FILE"));
+                            "the controller cannot decrypt its secrets without the key file;"
+                                    + " restore a backup with davit restore FILE"));
         } else if ((mode.get() & 077) != 0) {
             found.add(
                     DoctorFinding.fail(
@@ -250,7 +250,7 @@ public final class ControllerDoctor {
                         DoctorFinding.warn(
                                 what,
                                 "does not resolve on this machine",
-                                "add the name to DNS so that agents and operators can resolve it,"
+                                "add the name to DNS so that agents and Davit users can resolve it,"
                                         + " or pass an IP address to davit init --name"));
             } else if (addresses.stream().allMatch(address -> address.startsWith("127."))) {
                 found.add(

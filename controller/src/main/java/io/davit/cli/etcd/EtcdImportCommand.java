@@ -44,9 +44,9 @@ import picocli.CommandLine.Parameters;
             "Import an exported snapshot or an off-site copy.",
             "Run this as root on the controller machine. Then restore the snapshot with davit etcd"
                     + " restore.",
-            "If the controller does not know the cluster, it takes the cluster's keys and tokens"
-                    + " from the file. Create the cluster on new machines with davit apply, then"
-                    + " restore the snapshot."
+            "If the cluster does not exist on this controller, the controller takes the cluster's"
+                + " keys and tokens from the file. In that case, create the cluster on new machines"
+                + " with davit apply, then restore the snapshot."
         },
         footerHeading = "%nExamples:%n",
         footer = {

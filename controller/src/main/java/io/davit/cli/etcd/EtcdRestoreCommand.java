@@ -44,8 +44,9 @@ final class EtcdRestoreCommand implements Callable<Integer> {
             names = "--replace",
             paramLabel = "HOST[=ADDRESS]",
             description =
-                    "Replace this permanently lost host with the machine at the same address, or at"
-                            + " ADDRESS. Can be repeated.")
+                    "Replace this permanently lost host with a new machine. The new machine is at"
+                            + " ADDRESS if you give one, and otherwise at the old address. Can be"
+                            + " repeated.")
     private List<String> replace = new ArrayList<>();
 
     @Option(
@@ -94,7 +95,7 @@ final class EtcdRestoreCommand implements Callable<Integer> {
                     start.verbose(),
                     yes,
                     plan.getCluster(),
-                    "the restore discards newer data")) {
+                    "the restore discards newer data (all changes since the snapshot)")) {
                 return ExitCode.FAILED;
             }
             answer = ask(controller, plan.getDigest());

@@ -100,13 +100,15 @@ public final class AgentsCommand implements Callable<Integer> {
                 paramLabel = "VERSION",
                 defaultValue = "",
                 description =
-                        "The target version or build, from the list in davit agents (default: the"
-                                + " controller's version).")
+                        "The target version, or the ID of one agent build, from the list in davit"
+                                + " agents (default: the controller's version).")
         private String version = "";
 
         @Option(
                 names = "--again",
-                description = "Also retry hosts that rolled back from this build before.")
+                description =
+                        "Also retry hosts where an earlier upgrade to this agent build failed and"
+                                + " was rolled back.")
         private boolean again;
 
         @Option(
@@ -188,8 +190,8 @@ public final class AgentsCommand implements Callable<Integer> {
             name = "cancel",
             description = {
                 "Cancel the running agent upgrade.",
-                "No further agents are upgraded. Hosts that are already testing the new agent"
-                        + " finish that test."
+                "No further agents are upgraded. Hosts that have already started the new agent"
+                        + " still finish their upgrade, or roll back if it fails."
             },
             footerHeading = "%nExamples:%n",
             footer = "  davit agents cancel")

@@ -73,8 +73,8 @@ public final class HostsCommand implements Callable<Integer> {
             name = "approve",
             description = {
                 "Approve a pending host.",
-                "First compare its fingerprint words in davit hosts with the output of davit-agent"
-                        + " fingerprint on the host."
+                "Before you approve a host, compare its FINGERPRINT column in davit hosts with the"
+                        + " output of davit-agent fingerprint on the host."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit hosts approve 3f9a01c2"})
@@ -112,9 +112,9 @@ public final class HostsCommand implements Callable<Integer> {
             name = "remove",
             description = {
                 "Remove an unassigned host or members of a pool.",
-                "The controller forgets an unassigned host. Pool members are removed from their"
-                    + " cluster. To remove a host that the spec lists by name, delete it from the"
-                    + " spec and run davit apply."
+                "A host that is in no cluster is deleted from the controller. A member of a worker"
+                    + " pool is removed from its cluster. To remove a host that the spec lists by"
+                    + " name, delete it from the spec and run davit apply."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -202,8 +202,8 @@ public final class HostsCommand implements Callable<Integer> {
             description = {
                 "Readmit hosts whose certificates expired long ago.",
                 "Use this for hosts that were powered off for so long that their certificates"
-                    + " expired more than 90 days ago. Each host keeps its name and roles. Removed"
-                    + " and evicted hosts are not readmitted."
+                    + " expired more than 90 days ago. Each host keeps its name and roles. Hosts"
+                    + " that were removed, or revoked with davit hosts evict, are not readmitted."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit hosts readmit", "  davit hosts readmit --ttl 12h"})
@@ -233,7 +233,7 @@ public final class HostsCommand implements Callable<Integer> {
                     answer,
                     () ->
                             out.line(
-                                    "%d hosts have an expired certificate and may now reconnect; each does so within minutes after it is powered on. The permission to reconnect expires %s"
+                                    "%d hosts have an expired certificate and may now reconnect; each host reconnects within minutes after it is powered on. The permission to reconnect expires %s"
                                             .formatted(
                                                     answer.getEnded(),
                                                     Times.relative(
@@ -283,7 +283,7 @@ public final class HostsCommand implements Callable<Integer> {
             }
             if (!host.getNameInCluster().isEmpty()) {
                 out.line(
-                        "%s is still in cluster %s and still has the credentials of its roles; remove it from the spec, then run davit plan and davit apply"
+                        "%s is still in cluster %s and still has the credentials of its roles; remove the host from the spec, then run davit plan and davit apply"
                                 .formatted(host.getNameInCluster(), host.getCluster()));
                 out.line(
                         "a control-plane host also has the keys of the K3s CAs, which Davit cannot"

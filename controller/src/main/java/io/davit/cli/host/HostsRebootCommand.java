@@ -60,7 +60,7 @@ final class HostsRebootCommand implements Callable<Integer> {
             names = "--force-drain",
             description =
                     "Delete Pods that cannot be evicted: Pods that a PodDisruptionBudget blocks for"
-                            + " 30 s, and Pods that no controller would re-create.")
+                            + " 30 s, and Pods that no Kubernetes controller would re-create.")
     private boolean forceDrain;
 
     @Option(

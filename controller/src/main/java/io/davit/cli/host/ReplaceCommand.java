@@ -16,9 +16,9 @@ import picocli.CommandLine.Parameters;
         name = "replace",
         description = {
             "Replace a lost host with another machine.",
-            "Uses the machine that now connects from the lost host's address, or else a spare"
-                + " machine, and applies the spec. A spare machine is enrolled and belongs to no"
-                + " cluster.",
+            "The replacement is the machine that now connects from the lost host's address. If"
+                    + " there is none, it is a spare machine. The command then applies the spec. A"
+                    + " spare machine is enrolled and belongs to no cluster.",
             "If a spare machine is used, its address is written to the spec file. The rest of the"
                     + " file is unchanged."
         },

@@ -43,7 +43,8 @@ record SpareHosts(List<Host> hosts, ClusterSpec cluster) {
                 .orElseThrow(() ->
                         cannot(
                                 host,
-                                "no spare machine is available",
+                                "no spare machine is available (an enrolled machine that is in no"
+                                        + " cluster)",
                                 "enroll a machine (davit token create), or approve a pending one"
                                         + " (davit hosts approve)"));
     }

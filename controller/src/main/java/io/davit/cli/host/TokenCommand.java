@@ -74,7 +74,8 @@ public final class TokenCommand extends CommandGroup {
                 paramLabel = "N",
                 defaultValue = "0",
                 description =
-                        "The maximum number of hosts from this pool token that can exist at once.")
+                        "The maximum number of hosts that can be enrolled with this pool token at"
+                                + " the same time.")
         private int max;
 
         @Option(
@@ -264,7 +265,7 @@ public final class TokenCommand extends CommandGroup {
             out.line("token " + token.getId() + " is revoked");
             if (!token.getPool().isEmpty()) {
                 out.line(
-                        "Its %d hosts stay enrolled. Current and former pool members know the K3s agent token of cluster %s. To rotate it, run: davit apply -f FILE --rotate-credentials"
+                        "Its %d hosts stay enrolled. Current and former pool members know the K3s agent token of cluster %s. To rotate that K3s token, run: davit apply -f FILE --rotate-credentials"
                                 .formatted(
                                         token.getMembers(),
                                         token.getPool()

@@ -65,8 +65,8 @@ public final class EndpointCheck {
         } catch (UnknownHostException | TimeoutException e) {
             return Finding.cannot(
                     "cannot resolve " + server.getHost() + " on this machine",
-                    "add the name to your DNS or /etc/hosts; it may resolve only on the cluster's"
-                            + " hosts");
+                    "add the name to your DNS or /etc/hosts; the name possibly resolves only on the"
+                            + " cluster's hosts");
         }
         try (var client = client(access)) {
             try {

@@ -51,7 +51,7 @@ import picocli.CommandLine.Spec;
                     + " davit:maintainer or davit:viewer, which has no permissions until you bind a"
                     + " role to it (kubectl create clusterrolebinding).",
             "The certificate cannot be revoked and is valid until it expires. The controller"
-                    + " records it.",
+                    + " records that it issued the certificate.",
             "The command then tests the kubeconfig against the Kubernetes API, and prints a warning"
                     + " with the cause if the test fails."
         },
@@ -83,7 +83,7 @@ public final class KubeconfigCommand implements Callable<Integer> {
             paramLabel = "NAME",
             description =
                     "Create the kubeconfig for this Kubernetes user, who gets permissions only"
-                            + " through RBAC. For admins only.")
+                            + " through RBAC. Only Davit admins can use this option.")
     private String user = "";
 
     @Option(
@@ -97,8 +97,8 @@ public final class KubeconfigCommand implements Callable<Integer> {
             names = {"-f", "--file", "--out"},
             paramLabel = "FILE",
             description =
-                    "Write the kubeconfig to this file. An existing file is replaced and saved as"
-                            + " FILE.bak.")
+                    "Write the kubeconfig to this file. An existing file is first saved as"
+                            + " FILE.bak, and then replaced.")
     private Optional<Path> file = Optional.empty();
 
     @Option(
@@ -258,7 +258,7 @@ public final class KubeconfigCommand implements Callable<Integer> {
                         .truncatedTo(ChronoUnit.SECONDS);
         var text = new StringBuilder();
         text.append(
-                "context %s is in %s, valid until %s (%s)"
+                "kubectl context %s is in %s, valid until %s (%s)"
                         .formatted(cluster, path, until, written.answer().getCommonName()));
         merged.replacedServer()
                 .ifPresent(old ->

@@ -130,8 +130,8 @@ public final class SpecCommand {
                 "Reports all errors at once, each with its line, column, value and a suggested"
                         + " fix.",
                 "Checks that need the controller are skipped and listed: whether a version is"
-                    + " published, conflicts with other clusters, changes from the accepted spec,"
-                    + " and the hosts."
+                        + " published, conflicts with other clusters, changes from the last applied"
+                        + " spec, and the state of the hosts."
             },
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {

@@ -20,9 +20,9 @@ import picocli.CommandLine.Spec;
         name = "draft",
         description = {
             "Print a first spec for the enrolled hosts.",
-            "Uses every host that is approved, connected and in no cluster. The first three by"
-                    + " address become servers and etcd members, and the others become workers. If"
-                    + " there are no others, the servers also run workloads."
+            "Uses every host that is approved, connected and in no cluster. The three hosts with"
+                    + " the lowest addresses become servers and etcd members, and the others become"
+                    + " workers. If there are no others, the servers also run workloads."
         },
         footerHeading = "%nExamples:%n",
         footer = {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "show",
         description = {
-            "Print the accepted spec of a cluster.",
+            "Print the spec that was last applied to a cluster.",
             "This is the file of the last apply, with its comments. It includes the changes that"
                     + " Davit made since, such as the address of a replaced host."
         },

@@ -29,7 +29,9 @@ final class PlanImpact {
         losses.addAll(byText(plan, PlannedStep::getDataLoss));
         // The steps of a blocked plan are incomplete, so they do not prove that it is harmless.
         String none =
-                plan.getBlockersCount() == 0 ? "none" : "unknown until the blockers are fixed";
+                plan.getBlockersCount() == 0
+                        ? "none"
+                        : "unknown until the problems that block the apply are fixed";
         var columns = new Columns("");
         rows(columns, "Downtime:", byText(plan, PlannedStep::getDowntime), none);
         rows(columns, "Data loss:", losses, none);

@@ -26,7 +26,8 @@ record PlanTables(Plan plan, boolean complete) {
 
     String bindings() {
         return table(
-                "New hosts (compare the words with `davit-agent fingerprint` on each host)",
+                "New hosts (compare the fingerprint words with the output of `davit-agent"
+                        + " fingerprint` on each host)",
                 List.of(),
                 plan.getNewBindingsList(),
                 it ->
@@ -39,7 +40,9 @@ record PlanTables(Plan plan, boolean complete) {
 
     String removals() {
         return removals(false, "Hosts that will be removed")
-                + removals(true, "Nodes that will be drained and deleted; their hosts stay");
+                + removals(
+                        true,
+                        "Nodes that will be drained and deleted; their hosts stay in the cluster");
     }
 
     private String removals(boolean hostStays, String heading) {

@@ -53,7 +53,7 @@ public final class ProgressSummary {
         columns.toString().lines().forEach(lines::add);
         if (hosts.size() > MOST_HOSTS) {
             lines.add(
-                    "  and %d more, at most %s each"
+                    "  and %d more hosts, which took at most %s each"
                             .formatted(
                                     hosts.size() - MOST_HOSTS,
                                     seconds(hosts.get(MOST_HOSTS).took()).strip()));

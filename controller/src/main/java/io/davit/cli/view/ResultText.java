@@ -48,7 +48,8 @@ public final class ResultText {
             case OPERATION_STATE_DONE -> "Done%s: %s".formatted(after, achieved(ended));
             case OPERATION_STATE_NEEDS_APPROVAL ->
                     operation
-                            + " needs approval, because its plan now goes beyond the approved plan";
+                            + " needs approval, because its plan now has changes that were not in"
+                            + " the approved plan";
             case OPERATION_STATE_INCOMPLETE ->
                     "Incomplete"
                             + after

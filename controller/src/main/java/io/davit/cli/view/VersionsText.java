@@ -37,8 +37,9 @@ public final class VersionsText {
         }
         if (answer.getSourcesCount() == 0) {
             text.append(
-                    "no source of version information: artifacts.k3s is a mirror; set"
-                        + " artifacts.k3s-channels or artifacts.k3s-releases in controller.yaml\n");
+                    "no source of version information: artifacts.k3s points to a mirror, so Davit"
+                        + " does not read the upstream version lists; set artifacts.k3s-channels or"
+                        + " artifacts.k3s-releases in controller.yaml\n");
         }
         answer.getSourcesList().forEach(source -> text.append(told(source, answer.getNow())));
         return text.toString();

@@ -56,7 +56,9 @@ class SpareHostsTest {
         hosts.add(spare("aa04", "198.18.0.53").toBuilder().setState("pending").build());
         assertThatThrownBy(() -> found(""))
                 .isInstanceOf(CliException.class)
-                .hasMessage("cannot replace e2: no spare machine is available");
+                .hasMessage(
+                        "cannot replace e2: no spare machine is available (an enrolled machine that"
+                                + " is in no cluster)");
         assertThatThrownBy(() -> found("aa03"))
                 .hasMessage(
                         "cannot replace e2: machine aa03 is not a spare (state: active, agent:"

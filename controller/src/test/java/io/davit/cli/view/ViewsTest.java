@@ -119,11 +119,11 @@ class ViewsTest {
                         Cluster small, generation 1
 
                         Downtime:   etcd is away (e1)
-                        Data loss:  unknown until the blockers are fixed
+                        Data loss:  unknown until the problems that block the apply are fixed
 
                         ! Restart  1 etcd member  e1
 
-                        New hosts (compare the words with `davit-agent fingerprint` on each host)
+                        New hosts (compare the fingerprint words with the output of `davit-agent fingerprint` on each host)
                           e1  198.18.0.11  ab  lusab babad
 
                         Apply is blocked:

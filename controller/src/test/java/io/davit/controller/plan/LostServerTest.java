@@ -57,8 +57,9 @@ class LostServerTest {
         assertThat(bench.plan().blockers())
                 .extracting(Blocker::cause)
                 .contains(
-                        "cannot replace the host: its machine was evicted and still has all"
-                            + " Kubernetes API data, the cluster's tokens and an etcd certificate");
+                        "cannot replace the host: its machine was revoked with `davit hosts evict`"
+                            + " and still has all Kubernetes API data, the cluster's tokens and an"
+                            + " etcd certificate");
     }
 
     @Test

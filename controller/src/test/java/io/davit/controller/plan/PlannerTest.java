@@ -74,7 +74,7 @@ public class PlannerTest {
                         "no agent connects from 198.18.0.15; agent "
                                 + liar.id()
                                 + " reports this address but connects from 198.18.0.99"
-                                + " (unconfirmed)");
+                                + " (unconfirmed: Davit cannot verify a reported address)");
     }
 
     @Test
@@ -134,8 +134,8 @@ public class PlannerTest {
                 .satisfies(b ->
                         assertThat(b.cause())
                                 .endsWith(
-                                        "it is retired, because it was force-removed while"
-                                                + " offline"));
+                                        "it is retired and cannot join a cluster again, because it"
+                                                + " was force-removed while offline"));
     }
 
     @Test

@@ -101,14 +101,14 @@ final class MachineChecks {
                 !swap,
                 "swap",
                 swap ? "is in use" : "none",
-                "K3s starts with swap, but Pod memory limits do not count it; run `swapoff -a` and"
-                        + " remove swap from /etc/fstab");
+                "K3s starts with swap, but Pod memory limits do not count swap usage; run `swapoff"
+                        + " -a` and remove swap from /etc/fstab");
         boolean enforcing = reader.text("/sys/fs/selinux/enforce").strip().equals("1");
         found.prefer(
                 !enforcing,
                 "SELinux",
                 enforcing ? "enforcing" : "not enforcing",
-                "K3s then needs the policy k3s-selinux, which Davit does not install");
+                "with SELinux, K3s needs the policy k3s-selinux, which Davit does not install");
         found.add(
                 DoctorFinding.ok(
                         "AppArmor",

@@ -144,8 +144,8 @@ final class RoleChecks {
                 there,
                 "nft",
                 there ? "installed" : "not installed",
-                "run `apt-get install nftables`; without it, open requests fail when the virtual IP"
-                        + " moves to another load balancer");
+                "run `apt-get install nftables`; without nftables, API requests that are in"
+                        + " progress fail when the virtual IP moves to another load balancer");
     }
 
     /** The port of the pods' network. */

@@ -173,7 +173,8 @@ public final class Enroller {
             keys.forget();
             if (tokens.destroy(identity.tokenId())) {
                 LOG.info(
-                        "token {} was used; its file has been overwritten and deleted",
+                        "join token {} was used to enroll this host; its file has been overwritten"
+                                + " and deleted",
                         identity.tokenId());
             }
         } catch (IOException e) {

@@ -145,8 +145,8 @@ public final class Renewer {
             }
         } catch (StatusRuntimeException | IOException | IllegalArgumentException e) {
             LOG.warn(
-                    "the controller rejects the certificate of {}, and {} did not issue a new one:"
-                            + " {}",
+                    "the controller rejects the certificate of {}, and its enrollment service at {}"
+                            + " did not issue a new one: {}",
                     identity,
                     enrolment,
                     why(e));

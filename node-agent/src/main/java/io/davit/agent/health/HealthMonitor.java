@@ -156,7 +156,7 @@ public final class HealthMonitor implements AutoCloseable {
             if (earlier == null || earlier.isDone()) {
                 begun.put(it, readers.submit(() -> ask(it)));
             } else {
-                take(it, ProbeReading.failed("the previous probe has still not answered"));
+                take(it, ProbeReading.failed("the previous health check has still not answered"));
             }
         }
         unended.putAll(begun);

@@ -51,7 +51,9 @@ final class NamedWorkload {
         if (workload.at("/status/observedGeneration").asLong(0)
                 < workload.at("/metadata/generation").asLong(0)) {
             throw new ProbeFailedException(
-                    shown + " was updated, and its controller has not processed the update yet");
+                    shown
+                            + " was updated, and its Kubernetes controller has not processed the"
+                            + " update yet");
         }
         int wanted =
                 perNode

@@ -35,7 +35,7 @@ final class NodeLists {
         var nodes = new ArrayList<ProbeDetails.NodeState>();
         if (!visitFirst(api, node -> nodes.add(state(node)))) {
             throw new ProbeFailedException(
-                    "the cluster has more than %d nodes, the limit of one reply; upgrade the controller"
+                    "the cluster has more than %d nodes, the limit of one reply; upgrade the Davit controller"
                             .formatted(PAGE_SIZE * PAGES_PER_MESSAGE));
         }
         return new ProbeDetails.NodeStates(nodes, "");

@@ -31,7 +31,7 @@ public record HostIdentity(
         bundle = List.copyOf(bundle);
         if (chain.isEmpty() || bundle.isEmpty()) {
             throw new IllegalArgumentException(
-                    "cannot use identity "
+                    "cannot use the stored identity of host "
                             + hostId
                             + ": its certificate chain or CA bundle is empty");
         }

@@ -87,7 +87,11 @@ public final class IdentityStore {
             }
             return new Found.Usable(identity);
         } catch (NoSuchFileException | CharacterCodingException | IllegalArgumentException e) {
-            return new Found.Broken("cannot read the identity in " + folder + ": " + e);
+            return new Found.Broken(
+                    "cannot read the identity (this host's key and certificate) in "
+                            + folder
+                            + ": "
+                            + e);
         }
     }
 

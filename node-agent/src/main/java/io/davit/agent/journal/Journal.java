@@ -94,7 +94,7 @@ public final class Journal implements AutoCloseable {
                 records.add(record.get());
             } else if (!last) {
                 throw new CorruptJournalException(
-                        "cannot read journal %s: record %d is damaged, so the agent cannot tell which steps it has run; check the host, move the file elsewhere, then start the agent again"
+                        "cannot read journal %s (the agent's own record of its steps): record %d is damaged, so the agent cannot tell which steps it has run; check the host, move the file elsewhere, then start the agent again"
                                 .formatted(file, number));
             }
             start = end + 1;
@@ -167,7 +167,10 @@ public final class Journal implements AutoCloseable {
     private void append(JournalRecord record) throws IOException {
         if (broken) {
             throw new IOException(
-                    "cannot write journal " + file + ": an earlier write to it failed");
+                    "cannot write journal "
+                            + file
+                            + " (the agent's own record of its steps): an earlier write to it"
+                            + " failed");
         }
         try {
             writeFully(channel, RecordLine.write(record));

@@ -169,7 +169,7 @@ public final class AgentMain {
             journal.forgetEpoch();
             return print(
                     System.out,
-                    "epoch %d was reset; run `systemctl start davit-agent` to start the agent again"
+                    "epoch %d was reset (the highest counter of controller starts that this agent had stored); run `systemctl start davit-agent` to start the agent again"
                             .formatted(forgotten),
                     0);
         } catch (IOException e) {

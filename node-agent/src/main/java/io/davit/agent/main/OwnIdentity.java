@@ -41,8 +41,8 @@ final class OwnIdentity implements IdentityKeeper {
             case Found.Stale stale -> {
                 LOG.warn(
                         "not using the identity of host {} on this machine: {}, so the disk was"
-                                + " moved or copied. The identity is kept in {}. Provide a new join"
-                                + " token to enroll this machine as a new host",
+                            + " moved or copied. The identity (key and certificate) is kept in {}."
+                            + " Provide a new join token to enroll this machine as a new host",
                         stale.hostId(),
                         stale.why(),
                         identities.setAside("identity.stale"));
@@ -51,7 +51,9 @@ final class OwnIdentity implements IdentityKeeper {
                 LOG.error("{}", why);
                 var before = identities.before(machine);
                 if (before.isPresent()) {
-                    LOG.warn("trying the previous identity of {}", before.get());
+                    LOG.warn(
+                            "trying the previous identity (key and certificate) of {}",
+                            before.get());
                     return before.get();
                 }
                 LOG.error("provide a new join token to enroll again");

@@ -50,7 +50,7 @@ public final class PodNetworks {
                                 .setKind(ObstacleKind.OBSTACLE_KIND_LEFTOVER_NETWORK)
                                 .setWhat(left.getFirst())
                                 .setWhy(
-                                        "an earlier cluster left the network interface "
+                                        "an earlier cluster left behind the network interface "
                                                 + String.join(", ", left))
                                 .setRemedy(
                                         "reboot the host, or run: ip link delete "
@@ -83,7 +83,7 @@ public final class PodNetworks {
                                 .setKind(ObstacleKind.OBSTACLE_KIND_LEFTOVER_NETWORK)
                                 .setWhat(DIRECTORY)
                                 .setWhy(
-                                        "an earlier cluster left the CNI configuration %s, which the new node would use"
+                                        "an earlier cluster left behind the CNI configuration %s, which the new node would use"
                                                 .formatted(String.join(", ", left)))
                                 .setRemedy("run: rm -r " + String.join(" ", left))
                                 .build());

@@ -66,7 +66,7 @@ final class UnitAdditions {
                 found.add(
                         obstacle(
                                 additions,
-                                "%s was not made by Davit and would change %s"
+                                "%s was not made by Davit and would change the configuration of %s"
                                         .formatted(additions, unit.serviceName()),
                                 "check the file, remove it and run `systemctl daemon-reload`%s; put proxy settings in /etc/default/%s"
                                         .formatted(restart, unit.name())));
@@ -78,7 +78,9 @@ final class UnitAdditions {
                             RULING,
                             directory + "/" + unit.name(),
                             unit,
-                            "remove that line" + restart + "; proxy settings may stay",
+                            "remove that line"
+                                    + restart
+                                    + "; you can keep lines with proxy settings",
                             host));
         }
         if (installed && unit.name().startsWith("k3s")) {

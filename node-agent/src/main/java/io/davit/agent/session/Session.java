@@ -120,7 +120,7 @@ public final class Session implements AutoCloseable {
                         && Failures.isUntrusted(failure)
                         && keeper.isReenrolmentWanted(identity)) {
                     // the token says by which root the controller is known now
-                    LOG.warn("{}; found a new token, enrolling again", Failures.why(failure));
+                    LOG.warn("{}; found a new join token, enrolling again", Failures.why(failure));
                     return;
                 }
                 if (!dialled.wasWelcomed() && isRefused(identity, failure)) {
@@ -129,8 +129,8 @@ public final class Session implements AutoCloseable {
                         case Rejoined.Refused()
                                 when keeper.isReenrolmentWanted(dialled.identity) -> {
                             LOG.warn(
-                                    "the controller rejects {}: {}; found a new token, enrolling"
-                                            + " again",
+                                    "the controller rejects {}: {}; found a new join token,"
+                                            + " enrolling again",
                                     identity,
                                     Failures.why(failure));
                             return;
@@ -291,7 +291,7 @@ public final class Session implements AutoCloseable {
         public void welcomed(Connection connection, Welcome welcome) {
             if (!welcome.getHostId().equals(identity.hostId().value())) {
                 throw new IllegalArgumentException(
-                        "the controller addressed host %s, but this is %s"
+                        "the controller addressed host %s, but this host is %s"
                                 .formatted(Names.printable(welcome.getHostId()), identity));
             }
             if (welcome.getInventoryKey().size() != INVENTORY_KEY_BYTES) {

@@ -90,7 +90,8 @@ public final class AgentUpgrade implements SelfUpgrade {
         }
         if (onTrial()) {
             LOG.info(
-                    "build {} runs on trial and is rolled back unless the controller confirms it",
+                    "the new agent (build {}) is being tested; it is rolled back unless the"
+                            + " controller confirms that it works",
                     build);
             engine.holdBack("the controller has not confirmed the agent's upgrade yet");
         }
@@ -159,13 +160,14 @@ public final class AgentUpgrade implements SelfUpgrade {
                     "not_valid", "the upgrade request is malformed: " + fault.get());
         }
         if (order.getBuild().equals(build)) {
-            throw new RefusedException("same_build", "the agent already runs build " + build);
+            throw new RefusedException(
+                    "same_build", "the agent already runs the requested Davit build " + build);
         }
         tooOld(order);
         if (files.isBad(order.getSha256()) && !order.getAgain()) {
             throw new RefusedException(
                     "known_bad",
-                    "an earlier upgrade to build "
+                    "an earlier upgrade to agent build "
                             + order.getBuild()
                             + " was rolled back on this host",
                     "run `davit agents upgrade --again` to retry");
@@ -220,7 +222,8 @@ public final class AgentUpgrade implements SelfUpgrade {
         if (files.pending().isPresent()) {
             throw new RefusedException("busy", "another upgrade of this agent is in progress");
         }
-        if (!engine.rest("this agent is about to be replaced by build " + order.getBuild())) {
+        if (!engine.rest(
+                "this agent is about to be replaced by the new agent, build " + order.getBuild())) {
             throw new RefusedException("busy", "a step is running on this host");
         }
         telling.doing("switching to " + order.getBuild());

@@ -118,7 +118,7 @@ final class InstalledBuilds {
             case FileFetch.Overdue(String got) ->
                     throw new RefusedException(
                             "busy",
-                            "the download of the build timed out: %s in %d min"
+                            "the download of the new agent timed out: %s in %d min"
                                     .formatted(got, LONGEST_FETCH.toMinutes()));
             case FileFetch.BrokeOff(String cause) ->
                     throw new RefusedException("busy", "cannot download the build: " + cause);
@@ -127,7 +127,8 @@ final class InstalledBuilds {
                             "not_valid",
                             "the SHA-256 of the download is %s; expected %s"
                                     .formatted(actual, order.getSha256()),
-                            "import the archive again on the controller host");
+                            "import the agent archive again with `davit agents import` on the"
+                                    + " controller host");
         };
     }
 
@@ -153,7 +154,7 @@ final class InstalledBuilds {
         var synced =
                 system.processes().run(Command.of(LONGEST_SYNC, "sync", "-f", fresh.toString()));
         if (!synced.ok()) {
-            throw new IOException("cannot flush the build to disk: " + synced.cause());
+            throw new IOException("cannot flush the new agent's files to disk: " + synced.cause());
         }
         Files.move(fresh, home.resolve(order.getBuild()), StandardCopyOption.ATOMIC_MOVE);
         Files.delete(archive);

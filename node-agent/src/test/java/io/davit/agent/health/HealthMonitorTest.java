@@ -151,7 +151,7 @@ final class HealthMonitorTest {
         monitor.round();
         assertThat(reported("etcd", "health").getState()).isEqualTo(ProbeState.PROBE_STATE_FAILED);
         assertThat(reported("etcd", "health").getLastError())
-                .isEqualTo("the previous probe has still not answered");
+                .isEqualTo("the previous health check has still not answered");
         assertThat(host.asked).filteredOn("health"::equals).hasSize(1);
     }
 

@@ -357,7 +357,7 @@ final class SessionTest {
                     return true;
                 });
         passUntil(refused::isDone);
-        assertThat(log.containing("found a new token, enrolling again")).hasSize(1);
+        assertThat(log.containing("found a new join token, enrolling again")).hasSize(1);
     }
 
     @Test

@@ -127,7 +127,7 @@ public final class BundleExport {
         if (against.isPresent()) {
             throw new ArtifactException(
                     "cannot use %s as a working directory: %s".formatted(folder, against.get()),
-                    "inspect and remove it, or choose a different output file");
+                    "inspect and remove that directory, or choose a different output file");
         }
         return folder;
     }

@@ -62,7 +62,7 @@ public final class EtcdReleases {
         String note =
                 fit.listedFor().equals(minor)
                         ? "the default for K3s " + minor
-                        : "the default for K3s %s, because this version of Davit has no entry for %s"
+                        : "the default for K3s %s, because this version of Davit has no recommended etcd version for K3s %s"
                                 .formatted(fit.listedFor(), minor);
         var came = came(k3s, fit.etcd());
         if (came.isPresent()) {
@@ -78,8 +78,9 @@ public final class EtcdReleases {
         return catalog.newestOf(minor)
                 .<Choice<EtcdVersion>>map(
                         it -> new Chosen<>(offered(it), "newest known patch of " + minor))
-                .orElseGet(
-                        () -> new NotChosen<>("Davit knows no maintained patch of etcd " + minor));
+                .orElseGet(() ->
+                        new NotChosen<>(
+                                "Davit knows of no maintained patch release of etcd " + minor));
     }
 
     /**

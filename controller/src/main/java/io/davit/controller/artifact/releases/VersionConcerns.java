@@ -68,7 +68,7 @@ public final class VersionConcerns {
                     new VersionConcern(
                             "k3s",
                             Kind.UNSUPPORTED,
-                            "K3s %s no longer receives fixes: %s has been released, and only three minor versions are maintained"
+                            "K3s %s no longer receives fixes: %s has been released, and only the newest three minor versions are maintained"
                                     .formatted(minor, latest),
                             next == null
                                     ? "upgrade one minor version at a time; run `davit versions` to"

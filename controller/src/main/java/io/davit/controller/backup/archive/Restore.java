@@ -340,7 +340,7 @@ public final class Restore {
 
     private static Blocker interrupted(Manifest manifest) {
         return Blocker.of(
-                "the operation was running when the backup of %s was taken, so its result is unknown"
+                "the operation was running when the controller's backup was taken at %s, so its result is unknown"
                         .formatted(manifest.takenAt()),
                 "review the hosts with `davit adopt` and run `davit adopt --confirm`, then plan and"
                         + " apply again");

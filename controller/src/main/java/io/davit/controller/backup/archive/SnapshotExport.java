@@ -41,8 +41,8 @@ public final class SnapshotExport {
     private static final Map<String, String> FILES =
             Map.of(
                     SPEC,
-                    "the cluster's accepted spec at the time of the snapshot, including networks"
-                            + " and hosts",
+                    "the cluster's last applied spec at the time of the snapshot, including"
+                            + " networks and hosts",
                     SNAPSHOT,
                     "the etcd snapshot, for etcdutl snapshot restore (etcdctl before etcd 3.5)",
                     "escrow/k3s/token",

@@ -32,7 +32,7 @@ record AccessKey(String id, Secret secret, Optional<Secret> session) {
             var value = LINE.matcher(line);
             if (value.matches() && values.put(value.group(1), value.group(2)) != null) {
                 throw new IOException(
-                        "%s contains %s twice; keep only one profile in the file"
+                        "%s contains %s twice; keep only one AWS profile (one access key) in the file"
                                 .formatted(file, value.group(1)));
             }
         }

@@ -206,8 +206,8 @@ public final class TrialRestores implements AutoCloseable {
         var opened = bootstrapKeys.apply(snapshot.cluster());
         if (!bootstrap.isEmpty() && bootstrap.stream().noneMatch(opened::contains)) {
             throw new IOException(
-                    "none of this controller's tokens decrypts the K3s bootstrap data in the"
-                            + " snapshot");
+                    "none of the K3s server tokens that this controller stores decrypts the K3s"
+                            + " bootstrap data in the snapshot");
         }
     }
 

@@ -30,6 +30,7 @@ public record StandIn(String host, String address, String formerly, Instant sinc
 
     /** What has happened, in one line. */
     public String text() {
-        return "the spare machine at %s replaced host %s at %s".formatted(address, host, since);
+        return "the spare machine at %s replaced host %s (time of the replacement: %s)"
+                .formatted(address, host, since);
     }
 }

@@ -182,8 +182,8 @@ final class HostOrders {
         missing.removeAll(agent.wellProbes().get());
         return missing.isEmpty()
                 ? ""
-                : "the agent has reconnected, but these probes passed before the upgrade and do not"
-                        + " pass now: "
+                : "the agent has reconnected, but these health checks passed before the upgrade and"
+                        + " do not pass now: "
                         + String.join(", ", missing);
     }
 
@@ -228,11 +228,12 @@ final class HostOrders {
         hosts.end(
                 host.ended(
                         State.RETURNED,
-                        "build %s failed its trial period and was rolled back: %s"
+                        "the new agent (build %s) failed during the test period after its start, and the host rolled back to the previous agent: %s"
                                 .formatted(ended.toBuild(), why),
                         ended.logLines(),
                         timer.now()),
-                "the agent rolled back from %s: %s".formatted(ended.toBuild(), why));
+                "the agent was rolled back, because its upgrade to %s failed: %s"
+                        .formatted(ended.toBuild(), why));
     }
 
     private void notFollowed(HostUpgrade host, AgentBuilds.NotFollowed not, Seen mine) {

@@ -72,7 +72,7 @@ final class UpgradeGate {
             var before = upgrade.health().getOrDefault(cluster, Health.HEALTHY);
             if (now.isPresent() && now.get().health().isWorseThan(before)) {
                 String why =
-                        "cluster %s is %s, but was %s when the upgrade started: %s"
+                        "cluster %s is now %s, but was %s when the upgrade started: %s"
                                 .formatted(
                                         cluster,
                                         now.get().health().text(),

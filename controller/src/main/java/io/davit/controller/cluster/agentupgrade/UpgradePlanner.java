@@ -99,7 +99,7 @@ final class UpgradePlanner {
 
     private Blocker noBuildFor(Optional<RunningAgent> agent, String version) {
         return Blocker.of(
-                "the controller has no agent package %s for the host's architecture %s"
+                "the controller has no agent package of version %s for the host's architecture %s"
                         .formatted(
                                 version.isEmpty() ? controllerVersion : version,
                                 agent.map(RunningAgent::arch).orElse("")),
@@ -108,7 +108,7 @@ final class UpgradePlanner {
 
     private static Blocker notByController(RunningAgent agent) {
         return Blocker.of(
-                "the host's agent %s does not support upgrades by the controller"
+                "the host's agent (version %s) does not support upgrades by the controller"
                         .formatted(agent.version()),
                 "run `install.sh --agent` from the latest release on that host once, or select the"
                         + " other hosts with --host");

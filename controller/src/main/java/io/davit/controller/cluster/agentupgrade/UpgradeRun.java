@@ -148,7 +148,7 @@ final class UpgradeRun {
             hosts.save(
                     known.ended(
                             State.DONE,
-                            "the agent already runs this build",
+                            "the agent already runs exactly this version and build",
                             List.of(),
                             timer.now()));
         } else if (now.get().build().isEmpty()) {
@@ -185,7 +185,7 @@ final class UpgradeRun {
     private static Blocker cause(HostUpgrade host) {
         String remedy =
                 host.state() == State.RETURNED
-                        ? "the host still runs %s; `davit agents` shows the last log lines of the failed build"
+                        ? "the host still runs %s; `davit agents` shows the last log lines of the new agent that failed"
                                 .formatted(host.fromBuild())
                         : "run `journalctl -u davit-agent -u davit-agent-switch` on the host for"
                                 + " details";

@@ -278,8 +278,8 @@ public final class ClusterLifecycle {
             case Request.TakeSnapshot _ when wanted.record().restoreIsUnderWay() ->
                     throw refused(
                             Blocker.of(
-                                    "a restore is in progress, and it is not yet known which token"
-                                            + " decrypts the restored data",
+                                    "a restore is in progress, and it is not yet known which K3s"
+                                            + " server token decrypts the restored data",
                                     "finish the restore first with `davit apply`"));
             case Request.TakeSnapshot _ ->
                     switch (snapshots.choose(wanted.accepted())) {
@@ -310,8 +310,8 @@ public final class ClusterLifecycle {
         wanted.standIns().forEach(it -> warnings.add(it.text() + ": " + it.request()));
         if (approval.restore().isPresent() && !wanted.changes().isEmpty()) {
             warnings.add(
-                    "this changes the cluster's accepted spec; afterwards, update these fields in"
-                            + " your own copy: "
+                    "this changes the spec that the controller stores for the cluster; afterwards,"
+                            + " update these fields in your own copy: "
                             + wanted.changes().stream()
                                     .map(FieldChange::path)
                                     .collect(Collectors.joining(", ")));
@@ -503,7 +503,7 @@ public final class ClusterLifecycle {
         switch (answer) {
             case Acceptance.Accepted _ ->
                     LOG.info(
-                            "accepted operation {} for cluster {}: generation {}, {} steps",
+                            "accepted operation {} for cluster {}: spec generation {}, {} steps",
                             operation.id(),
                             operation.cluster(),
                             operation.generation(),
@@ -515,7 +515,7 @@ public final class ClusterLifecycle {
             case Acceptance.HostTaken(var host, var id, var cluster) ->
                     throw refused(
                             lookAgain(
-                                            "host %s was bound to cluster %s after this plan was made"
+                                            "host %s was assigned to cluster %s after this plan was made"
                                                     .formatted(id, cluster))
                                     .at(host));
         }

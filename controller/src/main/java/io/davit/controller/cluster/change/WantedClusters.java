@@ -125,7 +125,7 @@ public final class WantedClusters {
                     new ClusterLifecycle.Refused(
                             List.of(
                                     Blocker.of(
-                                            "the accepted spec does not state the K3s and etcd"
+                                            "the last applied spec does not state the K3s and etcd"
                                                     + " versions",
                                             "add k3s.version and etcd.version to the spec and"
                                                     + " apply, then restore"))));

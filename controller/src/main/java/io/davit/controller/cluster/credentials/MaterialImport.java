@@ -48,8 +48,9 @@ public final class MaterialImport {
         return copy.open().serverCredentials().version() > stored.serverCredentials().version()
                 ? Optional.of(
                         Blocker.of(
-                                "the snapshot has newer server credentials than this controller",
-                                "restore it manually; see docs/etcd-snapshots.md"))
+                                "the snapshot has newer K3s server credentials than this controller"
+                                        + " stores for the cluster",
+                                "restore the snapshot manually; see docs/etcd-snapshots.md"))
                 : Optional.empty();
     }
 

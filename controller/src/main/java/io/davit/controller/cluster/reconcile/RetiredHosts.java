@@ -189,14 +189,15 @@ public final class RetiredHosts implements AutoCloseable {
                 var was = hosts.retirement(host);
                 settle(
                         host,
-                        "removed worker %s of cluster %s from the host; %s"
+                        "uninstalled the worker role from the host, which was node %s of cluster %s; %s"
                                 .formatted(
                                         was.map(Retirement::name).orElse("?"),
                                         was.map(Retirement::cluster).orElse("?"),
                                         data == Disposal.DESTROY
                                                 ? "any local volumes remain in /var/lib/rancher"
-                                                : "its agent is too old to keep only the volumes,"
-                                                        + " so all of /var/lib/rancher remains"));
+                                                : "the host's agent is too old to delete the K3s"
+                                                        + " data and keep the local volumes, so all"
+                                                        + " of /var/lib/rancher remains"));
             }
             case StepOutcome.Retry retry -> failed(host, retry.why());
             case StepOutcome.Blocked blocked ->
@@ -209,7 +210,7 @@ public final class RetiredHosts implements AutoCloseable {
 
     private void failed(HostId host, String why) {
         failedAt.put(host, timer.moment());
-        String text = "cannot clean up the retired host: " + why;
+        String text = "cannot clean up the host that was removed from its cluster: " + why;
         LOG.warn("host {}: {}", host, text);
         events.add(
                 host,

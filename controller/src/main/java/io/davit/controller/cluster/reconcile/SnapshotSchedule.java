@@ -97,7 +97,7 @@ public final class SnapshotSchedule implements AutoCloseable {
     private void take(String cluster) throws InterruptedException {
         switch (lifecycle.run(Actor.controller(), new Request.TakeSnapshot(cluster))) {
             case ClusterLifecycle.Started(var operation) ->
-                    LOG.info("operation {} takes a snapshot of cluster {}", operation, cluster);
+                    LOG.info("operation {} is taking a snapshot of cluster {}", operation, cluster);
             case ClusterLifecycle.Refused(var why) ->
                     LOG.warn("cannot take a snapshot of cluster {} now: {}", cluster, why);
             case ClusterLifecycle.Invalid _,

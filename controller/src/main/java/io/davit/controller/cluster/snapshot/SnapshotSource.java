@@ -178,7 +178,7 @@ public final class SnapshotSource {
         }
         long behind = highest - member.raftIndex();
         return behind > QuorumGuard.MAX_LAG
-                ? Optional.of("the etcd member is %d entries behind".formatted(behind))
+                ? Optional.of("the etcd member is %d Raft log entries behind".formatted(behind))
                 : Optional.empty();
     }
 

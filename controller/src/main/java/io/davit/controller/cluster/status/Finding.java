@@ -225,7 +225,7 @@ public sealed interface Finding {
         @Override
         public String remedy() {
             return "run `davit plan -f FILE` to see the difference and `davit apply -f FILE` to"
-                    + " revert it; to keep the change, add it to the spec";
+                    + " revert the change on the host; to keep the change, add it to the spec";
         }
     }
 
@@ -333,8 +333,8 @@ public sealed interface Finding {
         @Override
         public String remedy() {
             return "if this is intended, no action is needed, and apply keeps the customization;"
-                    + " otherwise the warnings of `davit plan -f FILE` show what to remove from"
-                    + " the host";
+                    + " otherwise, run `davit plan -f FILE`: its warnings show what to remove"
+                    + " from the host";
         }
     }
 

@@ -71,7 +71,9 @@ final class RoleProbes {
                             () ->
                                     id.isEmpty()
                                             ? RoleHealth.notOk(
-                                                    role, "no machine is assigned to this host")
+                                                    role,
+                                                    "no machine is assigned to this host name from"
+                                                            + " the spec")
                                             : new Asking(cluster, host, id.get(), role)
                                                     .ask(servers, holders);
                     answers.add(threads.submit(ask));

@@ -47,7 +47,7 @@ final class DrainLook {
                 .forEach((budget, pods) ->
                         findings.tell(
                                 budget.isEmpty()
-                                        ? "%s: the drain permanently deletes Pods that have no controller to re-create them: %s"
+                                        ? "%s: the drain permanently deletes Pods that have no Kubernetes controller to re-create them: %s"
                                                 .formatted(node, names(pods))
                                         : "%s: the drain deletes %s, even if that violates PodDisruptionBudget %s"
                                                 .formatted(node, names(pods), budget)));

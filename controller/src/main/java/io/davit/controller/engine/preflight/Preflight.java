@@ -120,7 +120,7 @@ public final class Preflight {
                         Blocker.of(
                                 "%s is downgraded to %s, without waiting for a maintenance window"
                                         .formatted(it.artifact(), it.version()),
-                                "if you did not intend this (for example, the spec is an old copy), set %s.version to the running version"
+                                "if you did not intend this (for example, the spec is an old copy), set %s.version to the version that the cluster runs now"
                                         .formatted(it.artifact())))
                 .distinct()
                 .forEach(findings::concern);

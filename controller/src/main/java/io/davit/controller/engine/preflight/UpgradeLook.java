@@ -100,7 +100,7 @@ final class UpgradeLook {
         String name = "webhook %s (%s)".formatted(webhook.name(), webhook.configuration());
         if (!webhook.onlyNode().isEmpty()) {
             findings.tell(
-                    "%s must admit each new kube-system Pod, but runs only on %s; while it is down, K3s cannot start its own Pods"
+                    "%s must admit each new kube-system Pod, but runs only on %s; while that webhook is down, K3s cannot start its own Pods"
                             .formatted(name, webhook.onlyNode()));
         } else if (webhook.askedAboutSystemPods()) {
             findings.refuse(

@@ -217,7 +217,7 @@ final class VolumeCheck {
         String option = approval.keepsData() ? "--destroy-data" : "--erase-volumes";
         findings.refuse(
                 Blocker.of(
-                                "cannot keep PersistentVolume %s: %s is in a directory that is erased with K3s"
+                                "cannot keep PersistentVolume %s: %s is in a directory that is erased when K3s is uninstalled"
                                         .formatted(volume.name(), volume.path()),
                                 "copy the data elsewhere and delete the PersistentVolume, or accept"
                                         + " the loss with "

@@ -179,7 +179,7 @@ final class ControllerSteps {
     private StepOutcome rotate(String cluster, ControllerWork.RotateAgentToken rotate) {
         var now = material.material(cluster).agentToken();
         if (now.version() != rotate.version() - 1) {
-            throw new StaleException("the agent token is now at version " + now.version());
+            throw new StaleException("the K3s agent token is now at version " + now.version());
         }
         material.rotateAgentToken(
                 cluster, new AgentToken(rotate.version(), rotate.excludedHosts()));
@@ -194,7 +194,7 @@ final class ControllerSteps {
         var now = material.material(cluster).serverCredentials();
         if (!follows.test(now)) {
             throw new StaleException(
-                    "the server credentials are now at version %d, and hosts receive version %d"
+                    "the K3s server credentials are now at version %d, and hosts receive version %d"
                             .formatted(now.version(), now.given()));
         }
         material.serverCredentials(cluster, change.apply(now));
@@ -292,7 +292,7 @@ final class ControllerSteps {
             throws InterruptedException {
         if (await.via().isEmpty()) {
             return new StepOutcome.Blocked(
-                    "no host is online to run the check " + await.probe(),
+                    "no host is online to run the health check " + await.probe(),
                     "bring at least one host with this role back online");
         }
         String name = "probe " + await.role() + "." + await.probe();

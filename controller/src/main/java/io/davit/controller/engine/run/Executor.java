@@ -239,7 +239,8 @@ public final class Executor {
 
     private static Blocker forNothing(StepRecord step) {
         return Blocker.of(
-                        "the step succeeded each time, but the next plan still needs it: "
+                        "the step succeeded each time, but its change does not stay on the host, so"
+                                + " each new plan has the step again: "
                                 + step.step().reason(),
                         "check `davit status` and the agent's log on the host, then apply again")
                 .at(step.step().host(), step.step().role(), step.step().id());
@@ -301,7 +302,8 @@ public final class Executor {
                         Blocker.of(
                                         "the host is offline",
                                         "bring the host back online, then apply again; if it was"
-                                                + " evicted or is permanently lost, "
+                                            + " revoked with `davit hosts evict` or is permanently"
+                                            + " lost, "
                                                 + wayOut(cluster, host))
                                 .at(host))
                 .toList();
@@ -357,7 +359,7 @@ public final class Executor {
                         && counts.merge(step.id(), 1, Integer::sum) >= REPEATS) {
                     found.add(
                             Blocker.of(
-                                            "the step succeeded %s times, but the next plan still needs it: %s"
+                                            "the step succeeded %s times, but its change does not stay on the host, so each new plan has the step again: %s"
                                                     .formatted(REPEATS + 1, step.reason()),
                                             "check whether another program reverts the change; see"
                                                     + " the agent's log on the host")

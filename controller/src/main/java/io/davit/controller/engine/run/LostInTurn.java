@@ -37,7 +37,8 @@ final class LostInTurn {
                                 Blocker.of(
                                                 "the host has been offline since this operation"
                                                     + " changed it, and the next worker may fail in"
-                                                    + " the same way",
+                                                    + " the same way, so the operation does not"
+                                                    + " continue",
                                                 "bring the host back online, find the cause, and"
                                                     + " resume the operation; to continue without"
                                                     + " the host, run `davit apply`")

@@ -156,7 +156,7 @@ final class Enrolments {
             throw refused(
                     Status.ALREADY_EXISTS,
                     token.id(),
-                    "the agent's key is already enrolled as host %s with another token; to enroll again, remove the agent's identity first"
+                    "the agent's key is already enrolled as host %s with another token; to enroll again, remove the agent's identity first (its key and certificate, in /var/lib/davit/agent/identity)"
                             .formatted(host.id()));
         }
         return switch (host.state()) {

@@ -96,7 +96,7 @@ final class PoolAdmission {
                 .ifPresent(owner -> {
                     throw Answers.refusal(
                             Status.FAILED_PRECONDITION,
-                            "cannot approve host %s: its address %s still belongs to host %s; remove the wrong host with `davit hosts remove`"
+                            "cannot approve host %s: its address %s still belongs to host %s; decide which of the two hosts is wrong, and remove it with `davit hosts remove`"
                                     .formatted(host.id(), host.enrolledFrom(), owner));
                 });
         bind(transaction, host.tokenId(), terms.get(), host);
@@ -110,7 +110,7 @@ final class PoolAdmission {
             throw Enrolments.refused(
                     Status.RESOURCE_EXHAUSTED,
                     tokenId,
-                    "pool %s is full: it has %d of %d hosts; raise max in the spec, or remove a host with `davit hosts remove NAME`"
+                    "pool %s is full: it has %d of %d hosts; raise the pool's max in the spec, or remove a host with `davit hosts remove NAME`"
                             .formatted(terms.target(), inPool, pool.max()));
         }
         long byToken = members.stream().filter(m -> m.tokenId().equals(tokenId)).count();

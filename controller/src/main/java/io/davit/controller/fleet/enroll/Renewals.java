@@ -179,8 +179,9 @@ public final class Renewals {
             throw refused(
                     Status.PERMISSION_DENIED,
                     id,
-                    "its certificate is unknown and was issued by a CA that is being rotated;"
-                            + " enroll the host again with a token from `davit token create --for "
+                    "its certificate is unknown to this controller and was issued by a CA that is"
+                            + " being rotated; enroll the host again with a token from `davit token"
+                            + " create --for "
                             + id
                             + "`");
         }
@@ -197,14 +198,14 @@ public final class Renewals {
             throw refused(
                     Status.ALREADY_EXISTS,
                     id,
-                    "a machine with this identity is already connected; a cloned machine must"
-                            + " enroll as a new host");
+                    "a machine with this host's ID and key is already connected; a cloned machine"
+                            + " must enroll as a new host");
         }
         if (isWithin(QUIET, seen.map(LiveHosts.Seen::lastSeen).orElse(began))) {
             throw refused(
                     Status.UNAVAILABLE,
                     id,
-                    "another machine with this identity may still be running; retry when that machine has been offline, and the controller has been running, for %d minutes"
+                    "another machine with this host's ID and key may still be running; retry after %d minutes in which that machine is offline and the controller is running"
                             .formatted(QUIET.toMinutes()));
         }
     }

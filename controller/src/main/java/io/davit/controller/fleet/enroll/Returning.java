@@ -52,7 +52,7 @@ final class Returning {
             throw Enrolments.refused(
                     Status.ALREADY_EXISTS,
                     token.id(),
-                    "a machine with the identity of host %s is already connected".formatted(id));
+                    "a machine is already connected as host %s".formatted(id));
         }
         requireSame(host.description(), attempt.description(), token);
         IssuedCertificate issued = pki.issueAgent(id, attempt.key());

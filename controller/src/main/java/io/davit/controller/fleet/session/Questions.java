@@ -33,7 +33,8 @@ final class Questions<A> {
 
     A ask(Sending sending, Duration deadline) throws HostAwayException, InterruptedException {
         if (open.size() >= MOST_OPEN) {
-            throw new HostAwayException(host, MOST_OPEN + " requests to it are already pending");
+            throw new HostAwayException(
+                    host, MOST_OPEN + " requests to this host are already pending");
         }
         long id = ids.incrementAndGet();
         var answer = new CompletableFuture<A>();

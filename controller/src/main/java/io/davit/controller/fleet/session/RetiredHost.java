@@ -19,7 +19,7 @@ final class RetiredHost {
                 .filter(command -> !wipes(host, command))
                 .findFirst()
                 .map(command ->
-                        "host %s is retired: the controller can only remove its roles, and cannot run %s"
+                        "host %s is retired (it was replaced or force-removed): the controller can only remove its roles, and cannot run %s"
                                 .formatted(host, command.work().kind()));
     }
 

@@ -132,8 +132,8 @@ final class Sessions {
         if (!epoch.onlyLooks() && greeting.highestEpoch() > epoch.number()) {
             LOG.error(
                     "host {} has seen controller epoch {}, but this controller is at epoch {}, so"
-                        + " the host will refuse all steps; an older controller state may have been"
-                        + " restored",
+                        + " the host will refuse all steps; the epoch increases with each"
+                        + " controller start, so an older controller state may have been restored",
                     session.host(),
                     greeting.highestEpoch(),
                     epoch.number());
@@ -142,7 +142,8 @@ final class Sessions {
                 && !greeting.epochId().isEmpty()
                 && !greeting.epochId().equals(epoch.id())) {
             LOG.error(
-                    "host {} has seen epoch {} from another controller and will disconnect; if two"
+                    "host {} has already connected to another controller (epoch {}, a counter of"
+                        + " controller starts) and will disconnect from this one; if two"
                         + " controllers were started from the same state, stop one and restart the"
                         + " other",
                     session.host(),
@@ -225,13 +226,13 @@ final class Sessions {
             case SILENT, ENDED -> true;
             case ALIVE -> {
                 String warning =
-                        "POSSIBLE_CLONE: agents at %s and %s have the same identity"
+                        "POSSIBLE_CLONE: agents at %s and %s have the same identity (host ID and key)"
                                 .formatted(holder.peerAddress(), newcomer.peerAddress());
                 LOG.warn("host {}: {}", holder.host(), warning);
                 hosts.warn(holder.host(), warning);
                 newcomer.end(
                         Status.ALREADY_EXISTS,
-                        "POSSIBLE_CLONE: host %s is already connected from %s; if this machine is a clone, enroll it with its own identity"
+                        "POSSIBLE_CLONE: host %s is already connected from %s; if this machine is a clone, enroll it as a new host with a join token"
                                 .formatted(holder.host(), holder.peerAddress()));
                 yield false;
             }

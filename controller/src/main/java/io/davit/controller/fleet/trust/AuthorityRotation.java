@@ -167,8 +167,8 @@ public final class AuthorityRotation {
                 actor,
                 "GoBack",
                 Generations::rotates,
-                "cannot roll back: no rotation is in progress, and finishing a rotation deletes the"
-                        + " old CAs",
+                "cannot roll back: no rotation is in progress; a finished rotation cannot be rolled"
+                        + " back, because its old CAs are deleted",
                 "to create new CAs, run `davit ca rotate`",
                 pki::goBack);
     }
@@ -183,7 +183,7 @@ public final class AuthorityRotation {
         if (!waiting.isEmpty()) {
             throw Answers.refusal(
                     Status.FAILED_PRECONDITION,
-                    "cannot finish the rotation: %d hosts, operators or tokens would lose access: %s%s"
+                    "cannot finish the rotation: %d hosts, Davit users or join tokens would lose access: %s%s"
                             .formatted(
                                     waiting.size(),
                                     String.join(", ", waiting.stream().limit(MOST_NAMED).toList()),

@@ -27,7 +27,7 @@ final class ComponentFlags {
             Pattern.compile("(?:--)?([A-Za-z0-9][A-Za-z0-9._-]*?)[+-]?(?:=(.*))?");
 
     private static final String ETCD =
-            "remove it; Davit derives it from the hosts with the role etcd";
+            "remove it; Davit derives this flag from the hosts with the role etcd";
     private static final String PODS = "use spec.network.clusterCidrs instead";
     private static final String SERVICES = "use spec.network.serviceCidrs instead";
     private static final String NAME = "remove it; a node always has the name of its host";

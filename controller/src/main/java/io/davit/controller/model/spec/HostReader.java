@@ -83,8 +83,8 @@ final class HostReader {
                     "name-grammar",
                     "host name \"" + Names.printable(name.value()) + "\" is not an RFC 1123 label",
                     name.value().contains(".")
-                            ? "write only the part before the first dot; the name need not be the"
-                                    + " machine's hostname"
+                            ? "write only the part before the first dot; the name can differ from"
+                                    + " the machine's hostname"
                             : "use at most 63 of a-z, 0-9 and -, starting and ending with a letter"
                                     + " or digit");
             return false;

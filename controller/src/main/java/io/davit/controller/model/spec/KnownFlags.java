@@ -97,7 +97,7 @@ final class KnownFlags {
                             + " that Kubernetes has removed");
         } else {
             problems.warn(
-                    "%s: Kubernetes %s has no %s; check that %s has it, or K3s will not start%s"
+                    "%s: Kubernetes %s has no %s; check that your Kubernetes version %s has it, because otherwise K3s will not start%s"
                             .formatted(
                                     at.path(), KubernetesOptions.VERSION, subject, version, hint));
         }

@@ -23,8 +23,8 @@ public final class OfflineVersions implements DefaultVersions {
     public Choice<K3sVersion> k3s(String cluster, String channel) {
         K3sVersion assumed = K3sVersion.parse(channel + ".0+k3s1").orElse(K3S);
         notChecked.add(
-                "the exact K3s version, which the controller chooses; K3s keys were checked against"
-                        + " "
+                "the exact K3s version, which the controller chooses; K3s configuration keys were"
+                        + " checked against "
                         + assumed);
         return new Chosen<>(assumed, "");
     }
@@ -50,7 +50,9 @@ public final class OfflineVersions implements DefaultVersions {
     public List<String> notChecked() {
         var all = new ArrayList<>(notChecked);
         all.add("whether other clusters have the same hosts or virtual IP");
-        all.add("whether the spec changes fields that are fixed for an existing cluster");
+        all.add(
+                "whether the spec changes fields that cannot be changed after the cluster is"
+                        + " created");
         all.add("the state of the hosts");
         return all;
     }

@@ -49,7 +49,7 @@ final class PodRanges {
                     "pod-range",
                     "%s is large enough for %d nodes with a /%d each, but the spec allows up to %d nodes"
                             .formatted(range, room, mask, nodes),
-                    "use a range of /%d or larger (it cannot be changed later), or lower max in the pools"
+                    "use a range of /%d or larger (it cannot be changed later), or reduce the field max of the pools"
                             .formatted(mask - (64 - Long.numberOfLeadingZeros(nodes - 1))));
         }
     }

@@ -54,7 +54,7 @@ final class PoolReader {
                             + Names.printable(name.value())
                             + "\" cannot be used in node names",
                     "use at most 54 of a-z, 0-9 and -, starting and ending with a letter or digit;"
-                            + " a node is called NAME-XXXXXXXX");
+                            + " each node of the pool is named NAME-XXXXXXXX");
             return false;
         }
         var first = names.putIfAbsent(name.value(), name.place());

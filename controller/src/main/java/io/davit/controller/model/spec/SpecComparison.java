@@ -78,7 +78,7 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
                     place,
                     path,
                     "fixed",
-                    "%s is fixed when the cluster is created: it is %s, and would become %s"
+                    "%s cannot change after the cluster is created: it is %s, and would become %s"
                             .formatted(path, shown(old), shown(now)),
                     "keep " + shown(old));
             return;
@@ -99,7 +99,7 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
                     place,
                     path,
                     "quota",
-                    "%s cannot shrink from %d to %d: etcd stops all writes once its data is larger"
+                    "%s cannot shrink from %d to %d: etcd stops all writes when its data is larger than this limit"
                             .formatted(path, quota(old), quota(now)),
                     "keep " + quota(old));
             return;

@@ -110,7 +110,8 @@ public record Survival(SortedSet<String> lost, List<Part> parts) {
                 api,
                 of
                         + (byName && left < balancers
-                                ? "; the endpoint's DNS name must not resolve to the lost ones"
+                                ? "; the endpoint's DNS name must not resolve to the addresses of"
+                                        + " the lost hosts"
                                 : ""));
     }
 

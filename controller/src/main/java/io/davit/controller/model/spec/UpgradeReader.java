@@ -82,7 +82,7 @@ final class UpgradeReader {
                                 found,
                                 "upgrade-canary",
                                 "host whose only role is worker",
-                                "name such a host, or remove canary"));
+                                "name a host whose only role is worker, or remove canary"));
     }
 
     private Optional<UpgradeStage> stage(Found<String> found) {

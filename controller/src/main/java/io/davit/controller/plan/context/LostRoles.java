@@ -41,8 +41,8 @@ public final class LostRoles {
                                         "the host is offline, so Davit cannot remove its role "
                                                 + String.join(", ", roles),
                                         "bring the host back online, or restore the role in the"
-                                            + " spec; if the host is permanently lost, remove it"
-                                            + " from the spec and force-remove it with"
+                                            + " spec; if the host is permanently lost, remove the"
+                                            + " host from the spec and force-remove it with"
                                             + " --unreachable "
                                                 + lost.name())
                                 .at(lost.name()));

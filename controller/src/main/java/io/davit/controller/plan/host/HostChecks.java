@@ -153,7 +153,7 @@ public final class HostChecks {
     private static String freePort(PlanContext context, BoundHost host, String otherwise) {
         var lost = Optional.ofNullable(context.losing().get(host.name()));
         return lost.map(it ->
-                        "if the host's current role %s uses the port, remove that role and apply, then add the new role; otherwise %s"
+                        "if the host's current role %s uses the port, first remove that role and apply, then add the new role and apply again; otherwise %s"
                                 .formatted(
                                         String.join(
                                                 ", ",

@@ -80,7 +80,7 @@ public final class KubeletChecks {
                 .filter(first -> !first.address().equals(host.address()))
                 .ifPresent(first ->
                         draft.warn(
-                                "%s: flannel uses %s, the first address of %s, for Pod traffic between nodes; list %s first in the host's network configuration, or use the first address in the spec"
+                                "%s: flannel uses %s, the first address of %s, for Pod traffic between nodes; either list %s first in the host's network configuration, or set the host's address in the spec to the address that flannel uses"
                                         .formatted(
                                                 host.name(),
                                                 first.address(),

@@ -54,7 +54,7 @@ public final class Binder {
                     draft.block(
                             blocker(
                                     spec,
-                                    "machine %s is bound to %s, but is no longer enrolled"
+                                    "machine %s is assigned to host %s, but is no longer enrolled"
                                             .formatted(id.get(), spec.name()),
                                     "if the machine was removed, enroll it again and give it a"
                                             + " different host name in the spec"));
@@ -66,7 +66,7 @@ public final class Binder {
                                 draft.block(
                                         blocker(
                                                 spec,
-                                                "machine %s cannot be used as %s: %s"
+                                                "machine %s cannot be used as host %s: %s"
                                                         .formatted(id.get(), spec.name(), why),
                                                 "assign the role to a host whose join token allows"
                                                         + " that role")));
@@ -146,7 +146,7 @@ public final class Binder {
                     Blocker.of(
                                     "machine "
                                             + id
-                                            + " is bound to "
+                                            + " is assigned to host "
                                             + name
                                             + ", but is no longer enrolled",
                                     "run `davit hosts` to list the enrolled machines")
@@ -175,7 +175,7 @@ public final class Binder {
                 draft.block(
                         blocker(
                                 spec,
-                                "address conflict: agent %s connects from %s, but %s is already bound to machine %s"
+                                "address conflict: agent %s connects from %s, but host %s is already assigned to machine %s"
                                         .formatted(
                                                 other.hostId(),
                                                 spec.address(),
@@ -238,7 +238,7 @@ public final class Binder {
             draft.block(
                     blocker(
                             spec,
-                            "the machine at %s cannot be used as %s: %s"
+                            "the machine at %s cannot be used as host %s: %s"
                                     .formatted(
                                             spec.address(),
                                             spec.name(),
@@ -277,7 +277,7 @@ public final class Binder {
         return claims.map(host ->
                         blocker(
                                 spec,
-                                "no agent connects from %s; agent %s reports this address but connects from %s (unconfirmed)"
+                                "no agent connects from %s; agent %s reports this address but connects from %s (unconfirmed: Davit cannot verify a reported address)"
                                         .formatted(
                                                 spec.address(), host.hostId(), host.peerAddress()),
                                 "Davit identifies a host by the source address of its connection;"
@@ -294,7 +294,9 @@ public final class Binder {
     private static Optional<String> whyNot(ObservedHost host, HostSpec spec, String cluster) {
         var enrolment = host.enrolment();
         if (enrolment.retired()) {
-            return Optional.of("it is retired, because it was force-removed while offline");
+            return Optional.of(
+                    "it is retired and cannot join a cluster again, because it was force-removed"
+                            + " while offline");
         }
         if (!enrolment.approved()) {
             return Optional.of(

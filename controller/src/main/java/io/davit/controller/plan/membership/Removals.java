@@ -199,7 +199,7 @@ public final class Removals {
                         .getFirst()
                         .missed(
                                 Role.LOAD_BALANCER,
-                                "the load balancer is offline and would keep sending clients to %s, which therefore cannot be removed now"
+                                "the load balancer is offline and would keep sending clients to %s, so that server cannot be removed now"
                                         .formatted(server.name())));
     }
 
@@ -227,14 +227,14 @@ public final class Removals {
         var had = new ArrayList<String>();
         if (host.isNode()) {
             had.add(
-                    "Its Pods start on other nodes but may still be running on it: make sure that"
-                            + " the machine is powered off.");
+                    "Its Pods start on other nodes but may also still be running on the offline"
+                            + " machine: make sure that the machine is powered off.");
         }
         if (host.has(Role.ETCD) && !host.has(Role.CONTROL_PLANE)) {
             had.add(
                     "The etcd CAs, which the host knows, are rotated: every etcd member and"
-                        + " control-plane host restarts. Its disk contains all Kubernetes API data:"
-                        + " make sure that the machine is powered off.");
+                        + " control-plane host restarts. Its disk still contains all Kubernetes API"
+                        + " data: make sure that the machine is powered off.");
         }
         if (host.has(Role.CONTROL_PLANE)) {
             had.add(
@@ -244,14 +244,14 @@ public final class Removals {
                         + " become an admin of this cluster.");
         } else if (host.has(Role.WORKER)) {
             had.add(
-                    "The agent token, which the host knows, is rotated: K3s restarts on every"
+                    "The K3s agent token, which the host knows, is rotated: K3s restarts on every"
                             + " control-plane host and worker. The host's kubelet certificate stays"
                             + " valid until it expires.");
         }
         if (host.has(Role.LOAD_BALANCER)) {
             had.add(
-                    "While it runs, it may still answer on the endpoint address: make sure that the"
-                            + " machine is powered off.");
+                    "While the machine runs, it may still answer on the endpoint address: make sure"
+                            + " that the machine is powered off.");
         }
         return String.join(" ", had);
     }
@@ -272,7 +272,8 @@ public final class Removals {
             block(
                     leaving.getFirst(),
                     "no remaining load balancer is running to take over the virtual IP",
-                    "add the new load balancers and apply, then remove the old ones");
+                    "add the new load balancers and apply, then remove the old ones in a second"
+                            + " apply");
         }
     }
 

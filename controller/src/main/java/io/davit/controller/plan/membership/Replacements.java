@@ -51,7 +51,8 @@ final class Replacements {
     static Optional<Blocker> against(PlanInput input, HostSpec spec) {
         var old = input.bindings().host(spec.name()).flatMap(input.observed()::host);
         if (old.isEmpty()) {
-            return blocker(spec, "no machine has been bound to this name yet", "omit --replace");
+            return blocker(
+                    spec, "no machine has been assigned to this host name yet", "omit --replace");
         }
         if (old.get().connected()) {
             return blocker(
@@ -64,14 +65,14 @@ final class Replacements {
             return blocker(
                     spec,
                     "it is a member of pool " + spec.pool().get(),
-                    "remove the host by name instead; a new machine joins the pool under its own"
-                            + " name");
+                    "remove the host from its pool instead; a new machine joins the pool under its"
+                            + " own name");
         }
         if (!input.approval().onlyHosts().isEmpty() && !isSilent(input, spec)) {
             return blocker(
                     spec,
                     "its agent is offline, but no server reports that its kubelet has stopped"
-                            + " responding",
+                            + " responding, so the machine may still be running",
                     "start davit-agent on the host; `journalctl -u davit-agent` shows why it"
                             + " stopped");
         }
@@ -82,7 +83,7 @@ final class Replacements {
                 && !rotates(input, spec)) {
             return blocker(
                     spec,
-                    "its machine was evicted and still has " + known(spec),
+                    "its machine was revoked with `davit hosts evict` and still has " + known(spec),
                     "add --rotate-credentials (" + restarting(spec) + ")");
         }
         return Optional.empty();

@@ -124,7 +124,7 @@ public final class EtcdUpgradeRules {
                     between.get().toString());
         }
         return Blocker.of(
-                        "cannot downgrade etcd to %s: %s runs %s, and a downgrade is possible only while a member still runs %s"
+                        "cannot downgrade etcd to %s: %s runs %s, and this downgrade is possible only during an unfinished upgrade, while a member still runs %s"
                                 .formatted(wanted, member, newest, wanted),
                         "set etcd.version: %s in the spec; to roll back to an older version and its data, run `davit etcd restore SNAPSHOT --with-versions`"
                                 .formatted(newest))
@@ -206,7 +206,7 @@ public final class EtcdUpgradeRules {
                                                 + "; changing the etcd version requires all members"
                                                 + " to be healthy",
                                         member.here()
-                                                ? "run `davit why %s` for details; to start the member, apply with etcd.version: %s first"
+                                                ? "run `davit why %s` for details; to start the member, apply with etcd.version: %s first, and change the version afterwards"
                                                         .formatted(member.name(), newest)
                                                 : member.wayBack())
                                 .at(member.name(), ROLE));

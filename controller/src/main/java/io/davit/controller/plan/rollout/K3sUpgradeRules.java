@@ -129,7 +129,7 @@ public final class K3sUpgradeRules {
 
     private Blocker back(K3sVersion newest, String server) {
         return Blocker.of(
-                "cannot downgrade K3s to %s: %s has run %s, and the older version may not be able to read the data that it wrote to etcd"
+                "cannot downgrade K3s to %s: %s has run %s, and the older version may not be able to read the data that the newer version wrote to etcd"
                         .formatted(wanted, server, newest),
                 "set k3s.version: %s in the spec; to roll back to an older version and its data, run `davit etcd restore SNAPSHOT --with-versions`"
                         .formatted(newest));
@@ -245,7 +245,7 @@ public final class K3sUpgradeRules {
     private static Blocker notWell(BoundHost host, String why, K3sVersion ofServers) {
         return Blocker.of(
                         why + "; changing the K3s version requires a healthy cluster",
-                        "run `davit why %s` for details; to start K3s on the host, apply with k3s.version: %s first; or remove the host: %s"
+                        "run `davit why %s` for details. Then either start K3s on the host (apply with k3s.version: %s first, and change the version afterwards), or remove the host: %s"
                                 .formatted(host.name(), ofServers, wayOut(host)))
                 .at(host.name());
     }

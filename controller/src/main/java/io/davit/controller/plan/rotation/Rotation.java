@@ -101,7 +101,7 @@ public final class Rotation {
                 .ifPresent(server ->
                         draft.postpone(
                                 Blocker.of(
-                                                "the server is offline and would keep accepting the old agent token, so %s"
+                                                "the server is offline and would keep accepting the old K3s agent token, so %s"
                                                         .formatted(
                                                                 (givenUp.isEmpty()
                                                                         ? "the token cannot be"

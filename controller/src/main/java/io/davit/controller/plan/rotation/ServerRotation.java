@@ -141,9 +141,9 @@ public final class ServerRotation {
                     .ifPresent(host ->
                             draft.postpone(
                                     Blocker.of(
-                                                    "the host is offline and would be locked out,"
-                                                            + " so the server and etcd credentials"
-                                                            + " cannot be rotated now"
+                                                    "the host is offline and would lose access to"
+                                                            + " the cluster, so the server and etcd"
+                                                            + " credentials cannot be rotated now"
                                                             + (excluded.isEmpty()
                                                                     ? ""
                                                                     : " (needed because of %s)"
@@ -203,7 +203,7 @@ public final class ServerRotation {
                                                             .formatted(slot),
                                                     "the controller's state is older than the last"
                                                         + " rotation of the cluster's credentials;"
-                                                        + " restore a newer backup (see"
+                                                        + " restore a newer controller backup (see"
                                                         + " docs/backup.md)")
                                             .at(host.name(), role)));
         }

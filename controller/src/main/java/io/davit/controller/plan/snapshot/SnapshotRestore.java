@@ -153,8 +153,8 @@ public final class SnapshotRestore {
                         draft.block(
                                 notOff(
                                         host,
-                                        "if its K3s server is still running, it would write to the"
-                                                + " restored data")));
+                                        "if its K3s server is still running, that server would"
+                                                + " write to the restored data")));
         if (newest.isPresent()) {
             all().filter(host -> host.isNode() && !host.here())
                     .forEach(host -> keepsNewerK3s(host, draft));
@@ -179,9 +179,9 @@ public final class SnapshotRestore {
                         "K3s is rolled back from %s to %s on all hosts"
                                 .formatted(version, bound.spec().k3sVersion())));
         draft.warn(
-                "the Kubernetes API is unavailable from when the first server stops until a server"
-                    + " has started again; Pods keep running, but Pods that are not in the snapshot"
-                    + " stop afterwards");
+                "the Kubernetes API is unavailable from the moment that the servers begin to stop"
+                    + " until one server has started again; Pods keep running, but Pods that are"
+                    + " not in the snapshot stop afterwards");
         formerNodes()
                 .forEach(name ->
                         draft.warn(

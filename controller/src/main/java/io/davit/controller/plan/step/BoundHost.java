@@ -68,8 +68,8 @@ public record BoundHost(HostSpec spec, ObservedHost observed) {
     /** What to do about a host that is needed and away. */
     public String wayBack() {
         return isEvicted()
-                ? "the host was evicted and cannot rejoin; remove it from the spec, then apply"
-                        + " again"
+                ? "the host was evicted and cannot rejoin (its access was revoked with `davit hosts"
+                        + " evict`); remove it from the spec, then apply again"
                 : "bring the host back online, then apply again";
     }
 

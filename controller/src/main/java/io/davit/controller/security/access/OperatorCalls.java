@@ -73,7 +73,8 @@ public final class OperatorCalls {
         call.cancel(
                 Answers.refusal(
                         Status.PERMISSION_DENIED,
-                        "the call was cancelled because this operator has been removed"));
+                        "the call was cancelled because your Davit user (operator) has been"
+                                + " removed"));
     }
 
     /** When the newest call came with this certificate, if one did since the controller started. */

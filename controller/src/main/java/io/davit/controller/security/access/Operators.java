@@ -300,7 +300,7 @@ public final class Operators {
         if (removed) {
             throw Answers.refusal(
                     Status.PERMISSION_DENIED,
-                    "cannot remove the operator: you (%s) have just been removed by another admin"
+                    "cannot remove the operator: another admin has just removed your own account (%s)"
                             .formatted(actor.name()));
         }
     }

@@ -131,7 +131,11 @@ public final class AuditChain {
         var last = end(cut);
         if (cut.sequence() > 0 && !cut.seal().equals(seal(last))) {
             return new Verdict(
-                    Optional.of("the record of the pruned audit rows was modified"), first, last);
+                    Optional.of(
+                            "the record of the pruned audit rows was modified, so the audit log"
+                                    + " cannot be verified"),
+                    first,
+                    last);
         }
         while (true) {
             Head head = records.find(HEAD, "head").orElse(new Head(0, AuditRow.FIRST_PREV));
@@ -177,7 +181,7 @@ public final class AuditChain {
         return head.sequence() == last.sequence() && head.mac().equals(last.mac())
                 ? Optional.empty()
                 : Optional.of(
-                        "the audit rows after row %d are missing; the trail should end at row %d"
+                        "the audit rows after row %d are missing; the audit log should end at row %d"
                                 .formatted(last.sequence(), head.sequence()));
     }
 

@@ -103,7 +103,7 @@ public final class Changes {
                     change,
                     skipped.getAsLong() == 0
                             ? "denied: " + why
-                            : "denied: %s (%d more denied calls before it)"
+                            : "denied: %s (%d more denied calls before it were not logged)"
                                     .formatted(why, skipped.getAsLong()));
         }
     }

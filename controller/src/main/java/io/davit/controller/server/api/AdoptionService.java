@@ -53,12 +53,13 @@ public final class AdoptionService extends AdoptionGrpc.AdoptionImplBase {
                     "hosts that were removed after the backup have access again: remove them again"
                         + " with `davit hosts remove`, or with `davit hosts evict` if they belong"
                         + " to a cluster",
-                    "operators and tokens that were revoked after the backup are valid again, and"
-                            + " those created after it are missing: revoke or create them again",
+                    "Davit users (operators) and join tokens that were revoked after the backup are"
+                        + " valid again, and those created after it are missing: revoke or create"
+                        + " them again",
                     "clusters and spec changes that were applied after the backup are missing:"
                             + " review the plan for your latest specs, then apply them",
                     "if the original controller is still running, agents keep accepting its"
-                            + " commands until you confirm the adoption");
+                            + " commands until you run `davit adopt --confirm`");
 
     private final Changes changes;
     private final Records records;
@@ -104,8 +105,8 @@ public final class AdoptionService extends AdoptionGrpc.AdoptionImplBase {
                 .orElseThrow(() ->
                         Answers.refusal(
                                 Status.FAILED_PRECONDITION,
-                                "cannot adopt: this controller is not in adopt mode, which only"
-                                        + " follows a restore from a backup"));
+                                "cannot adopt: this controller is not in adopt mode, the read-only"
+                                    + " mode that it enters only after a restore from a backup"));
     }
 
     private DifferencesResponse differences(RestoredMark mark) {
@@ -204,7 +205,7 @@ public final class AdoptionService extends AdoptionGrpc.AdoptionImplBase {
         if (!missing.isEmpty()) {
             throw Answers.refusal(
                     Status.FAILED_PRECONDITION,
-                    "cannot adopt: these hosts are offline, so their last controller epoch is unknown: %s; bring them back online, or skip each one with --without HOST"
+                    "cannot adopt: these hosts are offline, so Davit cannot check which controller they last connected to: %s; bring them back online, or skip each one with --without HOST"
                             .formatted(missing));
         }
         long highest =
@@ -233,7 +234,7 @@ public final class AdoptionService extends AdoptionGrpc.AdoptionImplBase {
             if (known.stream().noneMatch(host -> isMeant(said, host))) {
                 throw Answers.refusal(
                         Status.INVALID_ARGUMENT,
-                        "cannot adopt without \"%s\": no host has this name; run `davit adopt` to list the hosts"
+                        "cannot skip \"%s\" (--without): no host has this name; run `davit adopt` to list the hosts"
                                 .formatted(io.davit.common.Names.printable(said)));
             }
         }

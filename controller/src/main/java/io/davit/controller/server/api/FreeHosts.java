@@ -86,8 +86,8 @@ final class FreeHosts {
         switch (host.state()) {
             case PENDING ->
                     finding.setError(
-                                    "the host is waiting for an operator to check its fingerprint"
-                                            + " and approve it")
+                                    "the host is waiting for an admin to check its fingerprint and"
+                                            + " approve it")
                             .setRemedy(
                                     "if `davit-agent fingerprint` on the host prints \"%s\", run `davit hosts approve %s`"
                                             .formatted(host.fingerprintWords(), shown(host)));
@@ -102,14 +102,15 @@ final class FreeHosts {
                                     "`"
                                             + remove
                                             + "` revokes the host's access; the machine can then"
-                                            + " enroll again with a new identity");
+                                            + " enroll again as a new host");
             case BANNED ->
                     finding.setError(
                                     "the host was removed, so its certificate and key are no longer"
                                             + " accepted")
                             .setRemedy(
-                                    "to enroll the machine again, purge the agent from it, then run"
-                                            + " `install.sh --agent` with a new join token");
+                                    "to enroll the machine again, run `install.sh --uninstall"
+                                        + " --purge` on it, then run `install.sh --agent` with a"
+                                        + " new join token");
         }
         return finding.build();
     }

@@ -88,8 +88,8 @@ public final class LogsService extends LogsGrpc.LogsImplBase {
         if (request.getCursor().length() > LONGEST_CURSOR || request.getSince().getSeconds() < 0) {
             throw Answers.refusal(
                     Status.INVALID_ARGUMENT,
-                    "cannot read logs: the cursor must come from an earlier answer, and since must"
-                            + " not be negative");
+                    "cannot read logs: the cursor must come from an earlier answer, and the field"
+                            + " \"since\" must not be negative");
         }
     }
 

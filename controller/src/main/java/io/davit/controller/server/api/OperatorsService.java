@@ -47,7 +47,7 @@ public final class OperatorsService extends OperatorsGrpc.OperatorsImplBase {
                                     .orElseThrow(() ->
                                             Answers.refusal(
                                                     Status.INVALID_ARGUMENT,
-                                                    "cannot create the operator: invalid access level \"%s\"; expected viewer, maintainer or admin"
+                                                    "cannot create the operator (Davit user): invalid access level \"%s\"; expected viewer, maintainer or admin"
                                                             .formatted(
                                                                     Names.printable(
                                                                             request.getAccess()))));

@@ -178,7 +178,7 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
                 .orElseThrow(() ->
                         Answers.refusal(
                                 Status.FAILED_PRECONDITION,
-                                "cannot restore snapshot %s with its versions: its recorded K3s version \"%s\" or etcd version \"%s\" is not valid"
+                                "cannot restore snapshot %s with its versions (--with-versions): its recorded K3s version \"%s\" or etcd version \"%s\" is not valid"
                                         .formatted(name, k3s, etcd),
                                 "omit --with-versions"));
     }

@@ -167,7 +167,8 @@ public final class TokensService extends TokensGrpc.TokensImplBase {
                 request.getUses() <= 1
                         && request.getRolesCount() == 0
                         && request.getCluster().isEmpty(),
-                "a pool token cannot have uses, roles or a cluster; its pool determines them");
+                "a pool token cannot have uses, roles or a cluster; its pool determines them, so"
+                        + " omit these options");
         require(
                 !request.getCidr().isEmpty(),
                 "a pool token must be limited to the network of its hosts; add --cidr");

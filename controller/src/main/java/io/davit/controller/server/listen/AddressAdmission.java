@@ -66,9 +66,9 @@ public final class AddressAdmission implements Admission {
                 .isEmpty()) {
             said = Optional.of(now);
             LOG.warn(
-                    "{} refused a connection from {}, which already has {} open (the limit is {}"
-                        + " per address and {} in total; see limits in controller.yaml); {} refused"
-                        + " since the controller started",
+                    "{} refused a connection from {}, which already has {} open connections (the"
+                            + " limit is {} per address and {} in total; see limits in"
+                            + " controller.yaml); {} refused since the controller started",
                     listener,
                     from.getHostAddress(),
                     open.getOrDefault(from, 0),

@@ -65,25 +65,31 @@ final class FleetMetrics {
             Metric.of(
                     "davit_cluster_version_outdated",
                     "Present if a cluster component lacks fixes. The value of the label `why` is"
-                        + " unsupported, known-holes (known vulnerabilities) or newer-patch. Absent"
-                        + " if no problem is known or no release information is available.",
+                        + " `unsupported`, `known-holes` (known vulnerabilities) or `newer-patch`."
+                        + " Absent if no problem is known or no release information is available.",
                     "cluster",
                     "program",
                     "why");
     static final Metric GENERATION =
-            Metric.of("davit_cluster_generation", "Generation of the accepted spec.", "cluster");
+            Metric.of(
+                    "davit_cluster_generation",
+                    "Generation of the last applied spec. It increases when a changed spec is"
+                            + " applied.",
+                    "cluster");
     static final Metric HOST_UP =
             Metric.of(
                     "davit_cluster_host_up",
-                    "1 if the host is bound to a machine whose agent is reporting, otherwise 0.",
+                    "1 if the host has a machine assigned and the agent on that machine is"
+                            + " reporting, otherwise 0.",
                     "cluster",
                     "host");
     static final Metric HOST_DRIFT =
             Metric.of(
                     "davit_cluster_host_drift",
                     "Number of files, units, packages, certificates and labels on the host that"
-                        + " differ from the accepted spec. A stopped service is not counted. Absent"
-                        + " while the state is unknown or an operation is running on the cluster.",
+                        + " differ from the last applied spec. A stopped service is not counted."
+                        + " Absent while the state is unknown or an operation is running on the"
+                        + " cluster.",
                     "cluster",
                     "host");
     static final Metric REBOOT_NEEDED =
@@ -147,8 +153,8 @@ final class FleetMetrics {
     static final Metric OPERATION_WAITS =
             Metric.of(
                     "davit_cluster_operation_needs_person",
-                    "1 if the latest operation is waiting for an operator or stopped before the"
-                            + " cluster matched the spec, otherwise 0.",
+                    "1 if the latest operation is waiting for a user's action, or if it stopped"
+                            + " before the cluster matched the spec, otherwise 0.",
                     "cluster",
                     "state");
     static final Metric SNAPSHOT_TAKEN =

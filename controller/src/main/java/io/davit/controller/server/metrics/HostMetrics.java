@@ -28,19 +28,21 @@ final class HostMetrics {
     static final Metric ROLE_OK =
             Metric.of(
                     "davit_host_role_ok",
-                    "1 if all probes of the role pass, otherwise 0. Absent until every probe has a"
-                            + " result.",
+                    "1 if all probes (health checks) of the role pass, otherwise 0. Absent until"
+                            + " every probe has a result.",
                     "role");
     static final Metric PROBE_OK =
             Metric.of(
                     "davit_host_probe_ok",
-                    "State of the probe: 0 after two consecutive failures, 1 after one success.",
+                    "State of the probe (health check): 0 after two consecutive failures, 1 after"
+                            + " one success.",
                     "role",
                     "probe");
     static final Metric PROBE_CHANGED =
             Metric.of(
                     "davit_host_probe_changed_timestamp_seconds",
-                    "Time of the probe's last state change, as a Unix timestamp.",
+                    "Time of the last state change of the probe (health check), as a Unix"
+                            + " timestamp.",
                     "role",
                     "probe");
     static final Metric ETCD_HAS_LEADER =

@@ -15,9 +15,10 @@ record ControllerKey(String name, String otherwise, String help) {
                     new ControllerKey(
                             "names",
                             "",
-                            "List of the DNS names and IP addresses that agents and operators use"
+                            "List of the DNS names and IP addresses that agents and Davit users use"
                                 + " to reach the controller. The controller's certificate contains"
-                                + " all of them. New credentials use the first one."),
+                                + " all of them. The first one is written into new user credentials"
+                                + " as the controller's address."),
                     listener(
                             "agents",
                             ControllerConfig.AGENTS,
@@ -63,12 +64,12 @@ record ControllerKey(String name, String otherwise, String help) {
                             "artifacts.k3s-channels",
                             ControllerConfig.DEFAULT_CHANNELS,
                             "URL of the K3s channel server, which reports the stable version. If"
-                                    + " `artifacts.k3s` is set, the default is not used."),
+                                    + " `artifacts.k3s` is set, this key has no default."),
                     new ControllerKey(
                             "artifacts.k3s-releases",
                             ControllerConfig.DEFAULT_RELEASES,
-                            "URL of the list of K3s releases. If `artifacts.k3s` is set, the"
-                                    + " default is not used."),
+                            "URL of the list of K3s releases. If `artifacts.k3s` is set, this key"
+                                    + " has no default."),
                     new ControllerKey(
                             "limits.enrolments-per-second",
                             "" + ControllerConfig.DEFAULT_ENROLMENTS_PER_SECOND,
@@ -123,8 +124,9 @@ record ControllerKey(String name, String otherwise, String help) {
                     new ControllerKey(
                             "snapshots.trials",
                             ControllerConfig.DEFAULT_TRIALS,
-                            "Interval between test restores of each cluster's newest snapshot on"
-                                    + " this host, such as `24h`, `7d` or `never`."));
+                            "Interval between test restores of each cluster's newest snapshot, such"
+                                + " as `24h`, `7d` or `never`. The tests run on the controller's"
+                                + " host."));
 
     private static ControllerKey listener(String name, int port, String help) {
         return new ControllerKey("listen." + name, "0.0.0.0:" + port, help);

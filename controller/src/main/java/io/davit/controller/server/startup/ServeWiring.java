@@ -142,8 +142,8 @@ public final class ServeWiring implements AutoCloseable {
         monitoringPort = listenToPrometheus(foundation, engine, certificate);
         agentsPort = listenToAgents(foundation, engine, certificate, timer);
         LOG.info(
-                "serving agents on {}, enrollment on {}, operators on {}, monitoring on {}; epoch"
-                        + " {}",
+                "serving agents on {}, enrollment on {}, the davit command on {}, monitoring on {};"
+                        + " epoch {}",
                 agentsPort,
                 enrolmentPort,
                 operatorsPort,

@@ -70,7 +70,8 @@ final class SqliteFormat {
         } catch (UnknownFormatException e) {
             throw refusal(
                     "it was not written by a Davit release: " + e.getMessage(),
-                    "Run the build that wrote it, or restore a backup of a release");
+                    "Run the development build of Davit that wrote it, or restore a backup that a"
+                            + " released version created");
         }
     }
 
@@ -79,7 +80,8 @@ final class SqliteFormat {
             throw refusal(
                     "its format is %d, and this Davit reads formats 1 to %d"
                             .formatted(format, newest),
-                    "Install the newer Davit again, or restore a backup from before the upgrade");
+                    "Install the newer version of Davit again, or restore a backup from before the"
+                            + " upgrade");
         }
         if (format < 1) {
             throw refusal(

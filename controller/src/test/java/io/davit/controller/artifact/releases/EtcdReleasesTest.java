@@ -44,13 +44,13 @@ class EtcdReleasesTest {
                         new Chosen<>(
                                 etcd("3.7.1"),
                                 "the default for K3s v1.37, because this version of Davit has no"
-                                        + " entry for v1.99"));
+                                        + " recommended etcd version for K3s v1.99"));
         assertThat(web.forK3s(k3s("v1.16.0+k3s1")))
                 .isEqualTo(
                         new Chosen<>(
                                 etcd("3.5.33"),
                                 "the default for K3s v1.21, because this version of Davit has no"
-                                        + " entry for v1.16"));
+                                        + " recommended etcd version for K3s v1.16"));
     }
 
     private static EtcdReleases brought(String k3s, String... etcd) {

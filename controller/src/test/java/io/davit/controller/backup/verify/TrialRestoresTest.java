@@ -93,7 +93,8 @@ class TrialRestoresTest {
         held.take("prod", "20261124-120000-aaaa", snapshot(), 6);
         held.clock.advance(Duration.ofHours(6));
         trials(EtcdReleases.STAND_IN, "/bootstrap/ffffffffffff", Duration.ofDays(1)).look();
-        assertThat(tried().problem()).contains("none of this controller's tokens decrypts");
+        assertThat(tried().problem())
+                .contains("none of the K3s server tokens that this controller stores decrypts");
         assertNothingLies();
     }
 

@@ -301,8 +301,8 @@ class AgentUpgradesTest {
                 .singleElement()
                 .asString()
                 .contains(
-                        "the controller has no agent package 0.2.0 for the host's architecture"
-                                + " zzz");
+                        "the controller has no agent package of version 0.2.0 for the host's"
+                                + " architecture zzz");
     }
 
     @Test

@@ -98,8 +98,8 @@ class RetiredHostsTest {
         assertThat(wipedAt()).isPresent();
         assertThat(told())
                 .containsExactly(
-                        "wiped: retired: removed worker w2 of cluster small from the host; any"
-                                + " local volumes remain in /var/lib/rancher");
+                        "wiped: retired: uninstalled the worker role from the host, which was node"
+                            + " w2 of cluster small; any local volumes remain in /var/lib/rancher");
         int steps = bench.fleet().applied().size();
         retired.look();
         bench.newRetired(hosts).look();
@@ -171,7 +171,9 @@ class RetiredHostsTest {
         assertThat(told())
                 .singleElement()
                 .asString()
-                .contains("failed: cannot clean up the retired host: a foreign mount point");
+                .contains(
+                        "failed: cannot clean up the host that was removed from its cluster: a"
+                                + " foreign mount point");
         bench.clock.advance(Duration.ofMinutes(2));
         retired.look();
         assertThat(wipedAt()).isPresent();

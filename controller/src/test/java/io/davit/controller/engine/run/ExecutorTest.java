@@ -407,8 +407,8 @@ class ExecutorTest {
                 .satisfies(c ->
                         assertThat(c.cause())
                                 .startsWith(
-                                        "the step succeeded 3 times, but the next plan still needs"
-                                                + " it"));
+                                        "the step succeeded 3 times, but its change does not stay"
+                                            + " on the host, so each new plan has the step again"));
     }
 
     @Test

@@ -76,8 +76,8 @@ class SpecComparisonTest {
                                 19,
                                 "network.clusterCidrs",
                                 "fixed",
-                                "network.clusterCidrs is fixed when the cluster is created: it is"
-                                        + " [198.19.0.0/17], and would become [198.19.0.0/18]",
+                                "network.clusterCidrs cannot change after the cluster is created:"
+                                    + " it is [198.19.0.0/17], and would become [198.19.0.0/18]",
                                 "keep [198.19.0.0/17]"));
         assertThat(compare("198.18.0.16", "198.18.0.17").problems())
                 .extracting(Problem::line, Problem::code)
@@ -135,7 +135,8 @@ class SpecComparisonTest {
                         org.assertj.core.groups.Tuple.tuple(
                                 9,
                                 "etcd.quota-backend-bytes cannot shrink from 8589934592 to"
-                                    + " 2147483648: etcd stops all writes once its data is larger",
+                                    + " 2147483648: etcd stops all writes when its data is larger"
+                                    + " than this limit",
                                 "keep 8589934592"));
     }
 }

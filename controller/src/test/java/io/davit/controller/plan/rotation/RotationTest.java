@@ -217,7 +217,10 @@ class RotationTest {
                 .extracting(Blocker::host, Blocker::cause)
                 .anySatisfy(it ->
                         assertThat(it.toString())
-                                .contains("s2", "would keep accepting the old agent token", "w2"));
+                                .contains(
+                                        "s2",
+                                        "would keep accepting the old K3s agent token",
+                                        "w2"));
         assertThat(ids(plan)).doesNotContain(STEP, "w2/node/delete", "w2/host/unbind");
 
         // also when the version has been made, and that server has not heard of it

@@ -184,8 +184,9 @@ public class ServerRotationTest {
             assertThat(plan.steps()).extracting(Step::id).isEmpty();
             assertThat(plan.postponed())
                     .extracting(Blocker::host, Blocker::cause)
-                    .anySatisfy(
-                            it -> assertThat(it.toString()).contains(away, "would be locked out"));
+                    .anySatisfy(it ->
+                            assertThat(it.toString())
+                                    .contains(away, "would lose access to the cluster"));
         }
     }
 

@@ -366,7 +366,7 @@ class AdoptModeTest {
                 new StoredOperations(base.changes(), base.store()).find("op-1").orElseThrow();
         assertThat(operation.state()).isEqualTo(OperationState.NEEDS_ATTENTION);
         assertThat(operation.causes().getFirst().toString())
-                .contains("was running when the backup of");
+                .contains("was running when the controller's backup was taken at");
     }
 
     @Test
@@ -380,7 +380,9 @@ class AdoptModeTest {
 
         assertThat(differences().getPlans(0).getAwayList()).isNotEmpty();
         assertThatThrownBy(this::confirm)
-                .hasMessageContaining("offline, so their last controller epoch is unknown: t1 (")
+                .hasMessageContaining(
+                        "offline, so Davit cannot check which controller they last connected to: t1"
+                                + " (")
                 .hasMessageContaining("--without HOST");
         assertThatThrownBy(() -> confirm("no-such")).hasMessageContaining("no host has this name");
         assertThat(startedAnew.getCount()).isOne();
@@ -463,7 +465,8 @@ class AdoptModeTest {
 
         var ended = rig.foundation().records().find(upgrades, running.id()).orElseThrow();
         assertThat(ended.state()).isEqualTo(UpgradeRecord.State.FAILED);
-        assertThat(ended.causes().getFirst().cause()).contains("was running when the backup of");
+        assertThat(ended.causes().getFirst().cause())
+                .contains("was running when the controller's backup was taken at");
     }
 
     @Test

@@ -71,7 +71,7 @@ public final class BatchQueue {
                     batch,
                     "stale_epoch",
                     "the controller was restored from a backup and is in read-only adopt mode"
-                            + " (epoch 0)");
+                            + " (epoch 0) until an admin runs `davit adopt --confirm`");
         }
         if (obeyed.excludes(batch.getEpoch(), batch.getEpochId())) {
             return refused(batch, "other_controller", otherController(batch.getEpoch()));
@@ -148,7 +148,7 @@ public final class BatchQueue {
     }
 
     private static String otherController(long epoch) {
-        return "another controller has already used epoch %d, so two controllers may be running from copies of one state; stop one of them and restart the other"
+        return "another controller has already used epoch %d (the counter of controller starts), so two controllers may be running from copies of one state; stop one of them and restart the other"
                 .formatted(epoch);
     }
 
@@ -219,7 +219,7 @@ public final class BatchQueue {
     /** Nothing more is done until it can be written; the agent starts itself anew then. */
     public synchronized void journalFailed(Exception cause) {
         broken =
-                "%s; the agent restarts when it can write its journal file again"
+                "%s; the agent restarts when it can write its journal file (its own record of steps) again"
                         .formatted(cause.getMessage());
         notifyAll();
         LOG.error(

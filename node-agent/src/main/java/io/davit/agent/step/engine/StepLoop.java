@@ -98,7 +98,9 @@ final class StepLoop implements Runnable {
         while (!queue.isClosed()) {
             system.clock().sleep(JOURNAL_PAUSE);
             if (journal.mend()) {
-                LOG.warn("the journal is writable again; restarting the agent");
+                LOG.warn(
+                        "the agent's journal file (its own record of steps) is writable again;"
+                                + " restarting the agent");
                 try {
                     system.processes().run(Command.of(JOURNAL_PAUSE, RESTART));
                 } catch (IOException e) {
@@ -122,7 +124,7 @@ final class StepLoop implements Runnable {
             throws InterruptedException, StepRunner.JournalFailedException {
         StepKey key = intent.key();
         inHand = Optional.of(new RunningStep(key.operationId(), key.stepId(), key.attempt()));
-        LOG.info("checking {}, which was running when the agent last stopped", key);
+        LOG.info("checking step {}, which was running when the agent last stopped", key);
         Outcome outcome;
         var step = JournaledStep.read(intent);
         if (step.isEmpty()) {

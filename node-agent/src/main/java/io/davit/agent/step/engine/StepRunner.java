@@ -93,7 +93,7 @@ final class StepRunner {
             throws StepEnded, IOException, InterruptedException {
         if (kind.check(step, profile, host) instanceof Comparison.Different still) {
             throw StepEnded.failed(
-                    "cannot %s: the step ran, but its change is not in effect (a second run %s)"
+                    "cannot %s: the step ran, but its change is not in effect (if the step ran again, it %s)"
                             .formatted(doing(step), still.change()));
         }
     }
@@ -105,7 +105,7 @@ final class StepRunner {
             StepKind kind = kind(step);
             if (!kind.always()
                     && kind.check(step, profile(step), host) instanceof Comparison.Same) {
-                return changed("done before the agent was stopped");
+                return changed("the step was done before the agent was stopped");
             }
         } catch (StepEnded e) {
             if (e.outcome().hasBlocked()) {

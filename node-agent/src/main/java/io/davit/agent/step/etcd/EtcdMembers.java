@@ -183,7 +183,7 @@ public final class EtcdMembers {
             long has = etcd.status(learner.clientUrl(), ANSWER).raftIndex();
             long all = etcd.status(own, ANSWER).raftIndex();
             return has < all
-                    ? "the learner is catching up: entry %d of %d".formatted(has, all)
+                    ? "the learner is catching up: Raft log entry %d of %d".formatted(has, all)
                     : String.valueOf(refusal.getMessage());
         } catch (IOException e) {
             return String.valueOf(refusal.getMessage());

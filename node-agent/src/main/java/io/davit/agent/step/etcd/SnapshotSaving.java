@@ -95,7 +95,9 @@ public final class SnapshotSaving {
             throw failed("this etcd member cannot serve a linearizable read");
         }
         if (highest - own.raftIndex() > QuorumGuard.MAX_LAG) {
-            throw failed("this member is %d entries behind".formatted(highest - own.raftIndex()));
+            throw failed(
+                    "this member is %d Raft log entries behind"
+                            .formatted(highest - own.raftIndex()));
         }
         return etcd.status(endpoint, READING);
     }

@@ -41,7 +41,7 @@ final class AwaitHealthyKind implements StepKind {
             ProbeReading reading = host.probe(profile.role(), call, PROBE);
             if (!reading.ok()) {
                 return Comparison.Different.of(
-                        "would wait for probe %s.%s; now: %s"
+                        "would wait for the health check %s.%s; current result: %s"
                                 .formatted(profile.role(), call.getProbe(), reading.error()),
                         List.of());
             }
@@ -51,12 +51,13 @@ final class AwaitHealthyKind implements StepKind {
 
     private static void judge(AwaitHealthy await, Profile profile) throws StepEnded {
         if (await.getProbesCount() == 0) {
-            throw StepEnded.failed("cannot wait for " + profile.role() + ": no probe was named");
+            throw StepEnded.failed(
+                    "cannot wait for " + profile.role() + ": the step names no health check");
         }
         for (ProbeCall call : await.getProbesList()) {
             if (profile.probe(call.getProbe()).isEmpty()) {
                 throw StepEnded.refused(
-                        "cannot wait for \"%s\": role %s has no such probe"
+                        "cannot wait for \"%s\": role %s has no such probe (health check)"
                                 .formatted(Names.printable(call.getProbe()), profile.role()));
             }
         }

@@ -132,7 +132,7 @@ final class ApiCalls {
     private void awaitRetry(Answer answer) throws StepEnded, InterruptedException {
         await(
                 delay(answer),
-                "retrying, the API server answered %d: %s"
+                "retrying, because the API server answered %d: %s"
                         .formatted(answer.status(), message(answer)));
     }
 

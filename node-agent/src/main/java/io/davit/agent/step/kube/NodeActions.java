@@ -230,7 +230,8 @@ public final class NodeActions {
             ApiCalls.need(answer, "delete node " + name);
         }
         awaitGone();
-        return Optional.of("deleted node " + name + " (uid " + uid + ") and its password");
+        return Optional.of(
+                "deleted node " + name + " (uid " + uid + ") and its node password Secret");
     }
 
     /**
@@ -250,7 +251,7 @@ public final class NodeActions {
             if (work.overdue()) {
                 throw StepEnded.blocked(
                         why,
-                        "fix the controller that owns these finalizers, or remove them with `kubectl edit node %s`; then apply again"
+                        "fix the Kubernetes controller that owns these finalizers, or remove them with `kubectl edit node %s`; then apply again"
                                 .formatted(name));
             }
             work.progress(why);
@@ -267,8 +268,8 @@ public final class NodeActions {
         if (secret.status() == 404) {
             return Optional.empty();
         }
-        ApiCalls.need(secret, "delete the password of node " + name);
-        return Optional.of("deleted the password of node " + name);
+        ApiCalls.need(secret, "delete the node password Secret of node " + name);
+        return Optional.of("deleted the node password Secret of node " + name);
     }
 
     /**

@@ -153,7 +153,7 @@ final class NodeDrain {
         var without = pods.stream().filter(pod -> !pod.owned() && !pod.ending()).toList();
         if (rules.stops() && !without.isEmpty()) {
             throw StepEnded.blocked(
-                    "cannot drain %s: no controller manages %s, so nothing would re-create them"
+                    "cannot drain %s: no Kubernetes controller manages %s, so nothing would re-create them"
                             .formatted(name, few(without)),
                     "delete these Pods yourself, or allow their deletion with --force-drain");
         }

@@ -346,8 +346,8 @@ final class EngineTest {
                         refused ->
                                 assertThat(refused.why())
                                         .contains(
-                                                "restarts when it can write its journal file"
-                                                        + " again"));
+                                                "restarts when it can write its journal file (its"
+                                                        + " own record of steps) again"));
     }
 
     @Test
@@ -366,7 +366,7 @@ final class EngineTest {
             harness.restart();
             assertThat(harness.next().getOutcome().getChanged().getWhat())
                     .as(intent)
-                    .isEqualTo("done before the agent was stopped");
+                    .isEqualTo("the step was done before the agent was stopped");
         }
 
         assertThat(harness.host.systemd().calls()).hasSize(calls);

@@ -138,7 +138,7 @@ final class ObstaclesTest {
         harness.host.write("/etc/cni/net.d/05-old.conflist", "{\"type\": \"cilium-cni\"}");
         says(
                 "worker",
-                "left the CNI configuration /etc/cni/net.d/05-old.conflist",
+                "left behind the CNI configuration /etc/cni/net.d/05-old.conflist",
                 "rm -r /etc/cni/net.d/05-old");
         assertThat(harness.one(prepare("worker")).hasChanged()).isTrue();
     }

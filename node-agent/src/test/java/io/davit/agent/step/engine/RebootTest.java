@@ -69,7 +69,7 @@ final class RebootTest {
         harness.restart();
 
         assertThat(harness.next().getOutcome().getChanged().getWhat())
-                .isEqualTo("done before the agent was stopped");
+                .isEqualTo("the step was done before the agent was stopped");
         assertThat(asked()).containsExactly(List.of("systemctl", "reboot"));
     }
 

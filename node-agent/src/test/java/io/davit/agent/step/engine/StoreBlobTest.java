@@ -188,7 +188,7 @@ final class StoreBlobTest {
                                                 .replace("\"member_id\":7", "\"member_id\":8"),
                                         ""));
 
-        assertThat(snapshot().getFailed().getWhy()).contains("is 1001 entries behind");
+        assertThat(snapshot().getFailed().getWhy()).contains("is 1001 Raft log entries behind");
         assertNothingLies();
     }
 

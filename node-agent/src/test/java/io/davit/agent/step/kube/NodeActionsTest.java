@@ -448,7 +448,7 @@ class NodeActionsTest {
         server.pod("by-hand", "");
         server.owned("web-1");
         assertThat(drain(false).getBlocked().getWhy())
-                .contains("no controller manages default/by-hand");
+                .contains("no Kubernetes controller manages default/by-hand");
         assertThat(server.pods).hasSize(2);
         assertThat(drain(true).hasChanged()).isTrue();
         assertThat(server.pods).isEmpty();

@@ -206,8 +206,9 @@ final class Established {
                                                 "this etcd member uses the data directory %s, but the controller expects %s"
                                                         .formatted(now, member.dataDirectory()),
                                                 "the controller's state is older than the last"
-                                                        + " restore of the cluster; restore a newer"
-                                                        + " controller backup (see docs/backup.md)")
+                                                    + " restore of the cluster from an etcd"
+                                                    + " snapshot; restore a newer controller backup"
+                                                    + " (see docs/backup.md)")
                                         .at(host.name(), MemberWork.ROLE)));
     }
 
@@ -293,7 +294,8 @@ final class Established {
     /** etcd lets nobody join while it misses one that has a vote. */
     private Blocker isMissed(Member member) {
         return Blocker.of(
-                        "the host is offline, and no new member can join etcd until it is back",
+                        "the host is offline, and no new member can join etcd until this host is"
+                                + " back",
                         "bring the host back online; if it is permanently lost, "
                                 + withoutIt(member.host()))
                 .at(member.host(), MemberWork.ROLE);
@@ -302,8 +304,8 @@ final class Established {
     /** To give it up takes a server, which may have to learn of the members of today first. */
     private String withoutIt(String host) {
         if (context.host(host).has(Role.CONTROL_PLANE) && !context.hasServer()) {
-            return "replace it with another machine, because no other server is running: apply with"
-                    + " --replace "
+            return "replace it with another machine (it cannot simply be removed, because no other"
+                    + " server is running): apply with --replace "
                     + host;
         }
         if (context.hosts(Role.ETCD).size() == 1

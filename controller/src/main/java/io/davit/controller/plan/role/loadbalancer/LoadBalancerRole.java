@@ -272,7 +272,8 @@ public final class LoadBalancerRole implements LoadBalancerPlanner {
                                 .orElse("no network interface has the address " + host.address()),
                         card.isPresent()
                                 ? "choose an unused address in that subnet, or remove"
-                                      + " endpoint.virtualIp and balance by DNS with endpoint.names"
+                                        + " endpoint.virtualIp and set endpoint.names to a DNS name"
+                                        + " that resolves to the load balancers"
                                 : "use an address that is configured on the host itself; a virtual"
                                         + " IP does not work behind NAT")
                 .at(host.name(), ROLE);

@@ -54,7 +54,7 @@ final class RebootRules {
                 && context.hosts(front).size() > 1
                 && !names.isEmpty()) {
             draft.warn(
-                    "clients that connect to %s through endpoint.names fail during the reboot, unless they or your own load balancer try another address"
+                    "clients that connect to %s through a DNS name in endpoint.names fail during the reboot, unless they or your own load balancer try another address"
                             .formatted(String.join(", ", names)));
         }
     }
@@ -77,7 +77,7 @@ final class RebootRules {
                 draft.block(
                         Blocker.of(
                                         "the host is unhealthy" + rule,
-                                        "run `davit why %s` for details; run `davit apply` first to start the host's services, or reboot only this host"
+                                        "run `davit why %s` for details; then either run `davit apply` to start the host's services before you reboot, or reboot only this host"
                                                 .formatted(down.name()))
                                 .at(down.name(), role.text()));
             } else {
