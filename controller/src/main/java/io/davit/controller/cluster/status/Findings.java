@@ -71,6 +71,8 @@ final class Findings {
     private void roles(HostSpec host) {
         readings.roles(host).stream()
                 .filter(role -> !role.ok())
+                // The worker role of a server only repeats the state of its control plane.
+                .filter(role -> role.role() != Role.WORKER || !host.has(Role.CONTROL_PLANE))
                 .map(role -> new RoleNotOk(host.name(), role, readings.since(host, role)))
                 .forEach(found::add);
     }

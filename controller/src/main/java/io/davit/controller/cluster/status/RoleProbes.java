@@ -86,10 +86,22 @@ final class RoleProbes {
                 for (var answer : entry.getValue()) {
                     roles.add(outcome(answer));
                 }
-                health.put(entry.getKey(), List.copyOf(roles));
+                health.put(entry.getKey(), withWorkerOfServer(roles));
             }
             return new Reading(health, List.copyOf(new TreeSet<>(holders)));
         }
+    }
+
+    /** A server runs its own kubelet, so its worker role has the state of its control plane. */
+    private static List<RoleHealth> withWorkerOfServer(List<RoleHealth> roles) {
+        var worker =
+                roles.stream()
+                        .filter(it -> it.role() == Role.CONTROL_PLANE)
+                        .findFirst()
+                        .map(it ->
+                                new RoleHealth(
+                                        Role.WORKER, it.state(), "", "same as control-plane"));
+        return roles.stream().map(it -> it.role() == Role.WORKER ? worker.orElse(it) : it).toList();
     }
 
     private static RoleHealth outcome(Future<RoleHealth> answer) throws InterruptedException {
@@ -126,7 +138,7 @@ final class RoleProbes {
 
         RoleHealth ask(List<HostId> servers, Set<String> holders) throws InterruptedException {
             if (role == Role.WORKER && host.has(Role.CONTROL_PLANE)) {
-                return RoleHealth.ok(role, "provided by the K3s server on this host");
+                return RoleHealth.ok(role, ""); // replaced in withWorkerOfServer
             }
             for (String probe : PROBES.getOrDefault(role, List.of())) {
                 var reading = reading(id, role, ProbeCall.of(probe));

@@ -19,6 +19,7 @@ import io.davit.controller.fleet.session.CheckResult;
 import io.davit.controller.fleet.session.Command;
 import io.davit.controller.fleet.session.ProbeReading;
 import io.davit.controller.model.observed.ObservedHost;
+import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.step.Bindings;
 import io.davit.controller.plan.step.ClusterRecord;
 import io.davit.controller.plan.step.ProbeCall;
@@ -244,5 +245,24 @@ class RoleProbesTest {
         public boolean awaitConnected(HostId host, Duration deadline) {
             return true;
         }
+    }
+
+    @Test
+    void theWorkerRoleOfAServerFollowsItsControlPlaneAndIsNoSecondFinding()
+            throws InterruptedException {
+        apiReady = false;
+        var valid = Specs.read(ONE_HOST);
+        var cluster =
+                new AcceptedCluster(
+                        valid,
+                        Bindings.none().with("a", new HostId("%032x".formatted(1))),
+                        ClusterRecord.fresh(valid.cluster().name(), 1));
+
+        assertThat(new RoleProbes(new Answering()).read(cluster).roles().get("a"))
+                .contains(RoleHealth.notOk(Role.WORKER, "same as control-plane"));
+        assertThat(texts(condition(ONE_HOST)))
+                .singleElement()
+                .asString()
+                .startsWith("a control-plane");
     }
 }
