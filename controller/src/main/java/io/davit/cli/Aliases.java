@@ -70,6 +70,7 @@ final class Aliases {
         // clearer names of subcommands
         {"hosts revoke|ban", "hosts evict"},
         {"hosts describe", "why"},
+        {"operations show|get|describe *", "why $3"},
         {"ca rollback", "ca back"},
         {"ca status", "ca"},
         {"context get-contexts", "context list"},

@@ -13,7 +13,8 @@ final class Hints {
         {
             "get|list|ls",
             "run davit get with one of these words: hosts, clusters, operations, events, agents,"
-                    + " artifacts, snapshots, versions, tokens, operators or contexts"
+                + " artifacts, snapshots, versions, tokens, operators or contexts; for Kubernetes"
+                + " objects, use kubectl"
         },
         {"describe|inspect", "run davit why with the name of one host, cluster or operation"},
         {
@@ -70,11 +71,6 @@ final class Hints {
         {"controller", "run davit controller with one of init, serve, backup, restore or adopt"},
         {"users?", "run davit operators to list Davit's users"},
         {"etcd (status|members?|health)", "run davit status to see the etcd members"},
-        {
-            "replace --dry-run",
-            "to preview a replacement, set the new machine's address in the spec, and run davit"
-                    + " plan -f FILE --replace NAME"
-        },
         {
             "clusters remove --dry-run",
             "omit --yes: the command then lists the affected hosts and asks before it changes"

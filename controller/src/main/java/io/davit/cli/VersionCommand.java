@@ -63,9 +63,11 @@ final class VersionCommand implements Callable<Integer> {
                         out.line(
                                 answer.getAgentsList().stream()
                                         .map(each ->
-                                                "%s on %d hosts"
+                                                "%s on %d connected host%s"
                                                         .formatted(
-                                                                each.getVersion(), each.getHosts()))
+                                                                each.getVersion(),
+                                                                each.getHosts(),
+                                                                each.getHosts() == 1 ? "" : "s"))
                                         .collect(Collectors.joining(", ", "agents ", "")));
                     }
                 });

@@ -42,7 +42,14 @@ final class WrongArguments implements IParameterExceptionHandler {
     private static String message(ParameterException wrong, CommandSpec command, boolean advised) {
         if (wrong instanceof UnmatchedArgumentException unmatched
                 && !unmatched.getUnmatched().isEmpty()) {
-            String word = unmatched.getUnmatched().getFirst();
+            List<String> words = unmatched.getUnmatched();
+            String word = words.getFirst();
+            if (command.parent() == null
+                    && word.matches("get|list|ls")
+                    && words.size() > 1
+                    && !words.get(1).startsWith("-")) {
+                return "unknown resource \"%s\"".formatted(Names.printable(words.get(1)));
+            }
             return advised
                     ? "unknown %s \"%s\""
                             .formatted(

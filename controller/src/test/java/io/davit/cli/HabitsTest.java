@@ -41,6 +41,8 @@ class HabitsTest {
                     --version                       | version --client
                     get nodes -o wide               | hosts list --output wide
                     get operations                  | operations
+                    operations show op1             | why op1
+                    operation get op1               | why op1
                     get snapshots                   | etcd snapshots
                     get tokens                      | token list
                     get contexts                    | context list
@@ -94,13 +96,15 @@ class HabitsTest {
                     install                         | davit spec example
                     drain w1                        | use kubectl
                     nodes drain w1                  | use kubectl
+                    get pods                        | unknown resource "pods"
+                    get pods                        | use kubectl
                     get pods                        | one of hosts, clusters
                     get hosts remove 3f9a01         | davit why --help
                     get backup file                 | one of hosts, clusters
                     ca rotate --dry-run             | run davit ca to see
                     adopt --confirm --dry-run       | without --confirm
                     hosts remove 3f9a01 --dry-run   | run davit hosts to see
-                    replace a -f c --dry-run=server | davit plan -f FILE --replace NAME
+                    kubeconfig a --dry-run=server   | davit plan -f FILE
                     --context prod spec example     | omit --context
                     hosts --cluster a reboot w1     | davit hosts list --cluster
                     """)

@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import io.davit.cli.client.Credential;
 import io.davit.cli.client.ExitCode;
+import io.davit.controller.Specs;
 import io.davit.controller.server.startup.ControllerRig;
 import io.davit.controller.server.startup.Engine;
+import io.davit.controller.server.startup.TestAgent;
 import io.davit.proto.operator.v1.AgentsGrpc;
 import io.davit.proto.operator.v1.AgentsUpgrade;
 import io.davit.proto.operator.v1.ChangeResponse;
 import io.davit.proto.operator.v1.ClusterStatus;
 import io.davit.proto.operator.v1.ClustersGrpc;
+import io.davit.proto.operator.v1.CreateTokenRequest;
 import io.davit.proto.operator.v1.EtcdSnapshotsGrpc;
 import io.davit.proto.operator.v1.Event;
 import io.davit.proto.operator.v1.EventsRequest;
@@ -20,6 +23,8 @@ import io.davit.proto.operator.v1.HealthGrpc;
 import io.davit.proto.operator.v1.ListAgentsRequest;
 import io.davit.proto.operator.v1.ListAgentsResponse;
 import io.davit.proto.operator.v1.Plan;
+import io.davit.proto.operator.v1.PlanRequest;
+import io.davit.proto.operator.v1.PlanResponse;
 import io.davit.proto.operator.v1.RebootHostsRequest;
 import io.davit.proto.operator.v1.RestoreSnapshotRequest;
 import io.davit.proto.operator.v1.StatusRequest;
@@ -28,6 +33,7 @@ import io.davit.proto.operator.v1.UpgradeAgentsRequest;
 import io.davit.proto.operator.v1.UpgradeAgentsResponse;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -132,6 +138,32 @@ class PreviewAndWatchTest {
         assertThat(run("status -w --timeout 1s -o json").exitCode()).isEqualTo(ExitCode.DOWN);
     }
 
+    @Test
+    void aDryRunOfAReplacementOnlyPlansAndLeavesTheFileUnchanged() throws Exception {
+        Path file = Files.writeString(home.resolve("cluster.yaml"), Specs.SMALL);
+        try (var spare = new TestAgent()) {
+            spare.enrol(
+                    rig.serving().enrolmentPort(),
+                    rig.newToken(rig.newAdmin("ben"), CreateTokenRequest.getDefaultInstance()));
+            spare.connect(rig.serving().agentsPort());
+            spare.next();
+
+            Typed result = run("replace w2 -f " + file + " --dry-run -y");
+
+            assertThat(result.exitCode()).as(result.err()).isEqualTo(ExitCode.CHANGES);
+            assertThat(result.out()).contains("at 127.0.0.1 to replace w2", "Cluster small");
+        }
+        assertThat(file).hasContent(Specs.SMALL);
+        assertThat(requests)
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        PlanRequest.class,
+                        request -> {
+                            assertThat(request.getReplaceList()).containsExactly("w2");
+                            assertThat(request.getSpecYaml().toStringUtf8()).contains("127.0.0.1");
+                        });
+    }
+
     private <A> void reply(Message request, StreamObserver<A> observer, A answer) {
         requests.add(request);
         observer.onNext(answer);
@@ -139,6 +171,13 @@ class PreviewAndWatchTest {
     }
 
     private final class Clusters extends ClustersGrpc.ClustersImplBase {
+        @Override
+        public void plan(PlanRequest request, StreamObserver<PlanResponse> to) {
+            var answer = PlanResponse.newBuilder();
+            answer.getPlanBuilder().setCluster("small").addNewBindingsBuilder().setHost("w2");
+            reply(request, to, answer.build());
+        }
+
         @Override
         public void rebootHosts(RebootHostsRequest request, StreamObserver<ChangeResponse> to) {
             reply(request, to, PLAN);

@@ -65,7 +65,7 @@ public final class PlanCommand implements Callable<Integer> {
     }
 
     /** Prints the plan and returns the exit code. */
-    static int show(PlanResponse answer, Output out, boolean verbose) {
+    public static int show(PlanResponse answer, Output out, boolean verbose) {
         out.show(
                 answer,
                 () ->

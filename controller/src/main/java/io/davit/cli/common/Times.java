@@ -32,6 +32,11 @@ public final class Times {
         return seconds >= 0 ? "in " + length : length + " ago";
     }
 
+    /** Formats a past time, such as "3m ago". A time that is ahead of this clock is "0s ago". */
+    public static String ago(Timestamp at, Instant now) {
+        return at.getSeconds() >= now.getEpochSecond() ? "0s ago" : relative(at, now);
+    }
+
     private static String length(long seconds) {
         if (seconds < 120) {
             return seconds + "s";

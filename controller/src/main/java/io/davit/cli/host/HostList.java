@@ -85,15 +85,21 @@ final class HostList {
                 orDash(host.getAddress()),
                 host.getState(),
                 host.getConnected() ? "connected" : "offline",
-                Times.relative(host.getLastSeen(), Instant.now()),
-                host.getNameInCluster().isEmpty()
-                        ? host.getCluster()
-                        : host.getCluster() + "/" + host.getNameInCluster(),
+                Times.ago(host.getLastSeen(), Instant.now()),
+                clusterOf(host),
                 host.getFingerprintWords(),
                 orDash(host.getOs()),
                 orDash(host.getAgentVersion()),
-                Times.relative(host.getEnrolledAt(), Instant.now()),
+                Times.ago(host.getEnrolledAt(), Instant.now()),
                 orDash(String.join(",", host.getReportedAddressesList())));
+    }
+
+    private static String clusterOf(Host host) {
+        if (!host.getNameInCluster().isEmpty()) {
+            return host.getCluster() + "/" + host.getNameInCluster();
+        }
+        // "unassigned" would suggest that a retired host is a spare.
+        return host.getState().startsWith("retired") ? "-" : host.getCluster();
     }
 
     private static String orDash(String text) {

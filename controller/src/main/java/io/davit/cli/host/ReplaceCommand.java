@@ -55,6 +55,13 @@ public final class ReplaceCommand implements Callable<Integer> {
             description = "Do not ask for confirmation. Required without a terminal.")
     private boolean yes;
 
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Show the plan and change nothing, not even the spec file. Exit codes are those"
+                            + " of davit plan.")
+    private boolean dryRun;
+
     @Mixin private DowntimeOption downtime = new DowntimeOption();
 
     @Mixin private OutputOptions output = new OutputOptions();
@@ -71,7 +78,8 @@ public final class ReplaceCommand implements Callable<Integer> {
                             file,
                             yes,
                             rotateCredentials,
-                            downtime.isAllowed())
+                            downtime.isAllowed(),
+                            dryRun)
                     .run(name, with);
         }
     }

@@ -6,6 +6,7 @@ import io.davit.cli.change.StartOptions;
 import io.davit.cli.client.CliException;
 import io.davit.cli.client.Connection;
 import io.davit.cli.client.ExitCode;
+import io.davit.cli.cluster.PlanCommand;
 import io.davit.cli.common.Output;
 import io.davit.cli.spec.SpecFile;
 import io.davit.common.AtomicFiles;
@@ -18,6 +19,7 @@ import io.davit.controller.model.spec.SpecText;
 import io.davit.proto.operator.v1.ApplyRequest;
 import io.davit.proto.operator.v1.Host;
 import io.davit.proto.operator.v1.ListHostsRequest;
+import io.davit.proto.operator.v1.PlanRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +37,8 @@ record Replacement(
         SpecFile file,
         boolean yes,
         boolean rotateCredentials,
-        boolean allowDowntime) {
+        boolean allowDowntime,
+        boolean dryRun) {
 
     /**
      * @param with the machine that is to take the place; empty: to be found
@@ -60,11 +63,23 @@ record Replacement(
                 next.getAddress().equals(host.address())
                         ? yaml
                         : SpecText.withAddress(yaml, read, host, next.getAddress());
-        if (wanted != yaml) {
+        if (wanted != yaml && !dryRun) {
             requireWritable();
         }
         if (!out.json()) {
             out.line(taking(name, next));
+        }
+        if (dryRun) {
+            var preview =
+                    PlanRequest.newBuilder()
+                            .setSpecYaml(ByteString.copyFrom(wanted))
+                            .setFileName(file.shown())
+                            .setAllowDowntime(allowDowntime)
+                            .setRotateCredentials(rotateCredentials)
+                            .addReplace(name)
+                            .build();
+            return PlanCommand.show(
+                    controller.ask(c -> c.clusters().plan(preview)), out, start.verbose());
         }
         var request =
                 ApplyRequest.newBuilder()
@@ -92,8 +107,8 @@ record Replacement(
     }
 
     private static String taking(String name, Host next) {
-        return "replacing %s with machine %s (%s) at %s"
-                .formatted(name, next.getHostId(), next.getHostname(), next.getAddress());
+        return "selected machine %s (%s) at %s to replace %s"
+                .formatted(next.getHostId(), next.getHostname(), next.getAddress(), name);
     }
 
     private HostSpec host(ReadSpec read, String name) {

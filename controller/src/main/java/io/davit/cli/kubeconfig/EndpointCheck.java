@@ -182,7 +182,8 @@ public final class EndpointCheck {
         if (tls) {
             return Finding.cannot(
                     "cannot complete the TLS handshake with " + server + ": " + deepest,
-                    "check whether another cluster or service uses this address");
+                    "run davit status to check that a server is ready; if one is, check whether"
+                            + " another cluster or service uses this address");
         }
         if (failure instanceof HttpTimeoutException) {
             return Finding.cannot(

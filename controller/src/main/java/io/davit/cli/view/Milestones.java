@@ -37,7 +37,8 @@ final class Milestones {
         }
         for (List<PlannedStep> group : byRole) {
             MilestoneGoals.ofRole(group)
-                    .ifPresent(goal -> group.forEach(step -> track(milestones, goal, step)));
+                    .ifPresent(goal ->
+                            untilVerified(group).forEach(step -> track(milestones, goal, step)));
         }
         var lines = new ArrayList<Line>();
         operation.getStepsList().stream()
@@ -50,6 +51,26 @@ final class Milestones {
     /** Returns the lines that the new state of a step causes. */
     List<String> take(OperationStep step) {
         return unprinted(reached(step));
+    }
+
+    /**
+     * Returns a role's steps up to the health check after its last restart. Later steps may wait
+     * for other hosts, although this host is ready again.
+     */
+    private static List<PlannedStep> untilVerified(List<PlannedStep> steps) {
+        int end = steps.size();
+        boolean restarted = false;
+        for (int i = 0; i < steps.size(); i++) {
+            PlannedStep step = steps.get(i);
+            if (step.getEffect().equals("restart")) {
+                restarted = true;
+                end = steps.size();
+            } else if (restarted && Set.of("AwaitHealthy", "AwaitProbe").contains(step.getKind())) {
+                restarted = false;
+                end = i + 1;
+            }
+        }
+        return steps.subList(0, end);
     }
 
     private void track(Map<Goal, Milestone> milestones, Goal goal, PlannedStep step) {

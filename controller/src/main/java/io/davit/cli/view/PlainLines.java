@@ -4,6 +4,7 @@ import io.davit.proto.operator.v1.OperationStep;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** An operation as lines, for output that is no terminal, or one that can do nothing but lines. */
 public final class PlainLines {
@@ -55,7 +56,12 @@ public final class PlainLines {
         if (ahead.isEmpty()) {
             return timed(start, now, "waiting for the controller to continue (" + done + ")");
         }
-        var step = ahead.getFirst();
+        // An AwaitTurn step only waits for other steps, so name one of those if it is running.
+        var step =
+                Stream.concat(Stream.of(ahead.getFirst()), steps.stream().filter(Steps::inHand))
+                        .filter(it -> !it.getStep().getKind().equals("AwaitTurn"))
+                        .findFirst()
+                        .orElse(ahead.getFirst());
         return timed(
                 start,
                 now,

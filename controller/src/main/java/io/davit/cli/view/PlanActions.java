@@ -70,6 +70,13 @@ final class PlanActions {
         for (List<PlannedStep> steps : Steps.byHostAndRole(plan.getStepsList())) {
             actions.classify(steps, newHosts.contains(steps.getFirst().getHost()));
         }
+        for (BindingView binding : plan.getNewBindingsList()) {
+            // The worker role of a server has no steps of its own.
+            if (actions.createsServer(binding.getHost())
+                    && roles(binding, plan).contains("worker")) {
+                actions.row(Action.CREATE, "worker").hosts().add(binding.getHost());
+            }
+        }
         for (var removal : plan.getRemovalsList()) {
             for (String role : removal.getRolesList()) {
                 actions.row(Action.REMOVE, role).hosts().add(removal.getHost());
@@ -111,6 +118,22 @@ final class PlanActions {
         }
     }
 
+    /** Returns a new host's roles. Only previews name them; a replacement keeps the old roles. */
+    private static List<String> roles(BindingView binding, Plan plan) {
+        if (binding.getRolesCount() > 0) {
+            return binding.getRolesList();
+        }
+        return plan.getRemovalsList().stream()
+                .filter(removal -> removal.getHost().equals(binding.getHost()))
+                .flatMap(removal -> removal.getRolesList().stream())
+                .toList();
+    }
+
+    private boolean createsServer(String host) {
+        Row servers = rows.getOrDefault(Action.CREATE, Map.of()).get("control-plane");
+        return servers != null && servers.hosts().contains(host);
+    }
+
     private static boolean changes(PlannedStep step) {
         if (service("start").or(service("restart")).or(service("stop")).test(step)) {
             return false;
@@ -147,7 +170,10 @@ final class PlanActions {
                 Row row = entry.getValue();
                 boolean whole = entry.getKey().equals(CLUSTER);
                 String noun = Words.hostWithRole(entry.getKey());
-                String changes = Words.first(row.changes(), MOST_CHANGES);
+                int more = row.changes().size() - MOST_CHANGES;
+                String changes =
+                        Words.first(row.changes(), MOST_CHANGES)
+                                + (more <= 0 ? "" : more == 1 ? " step" : " steps");
                 columns.row(
                         label,
                         whole ? CLUSTER : Words.count(row.hosts().size(), noun),

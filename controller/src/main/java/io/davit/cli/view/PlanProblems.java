@@ -24,6 +24,8 @@ record PlanProblems(boolean allHosts) {
     /** How {@code PlannedStep.check} starts if the agent's dry run of the step failed. */
     private static final String WOULD_FAIL = "would fail: ";
 
+    private static final int LONGEST_ONE_LINE_WARNING = 100;
+
     private static final Pattern HOST_PREFIX = Pattern.compile("([a-z0-9.-]+): (.*)");
 
     /** Returns all sections, each after an empty line. */
@@ -57,8 +59,16 @@ record PlanProblems(boolean allHosts) {
             }
         }
         var text = new StringBuilder(hostsByText.isEmpty() ? "" : "\n");
-        hostsByText.forEach((rest, hosts) -> text.append("warning: " + names(hosts) + rest + "\n"));
+        hostsByText.forEach(
+                (rest, hosts) -> text.append("warning: " + names(hosts) + wrapped(rest) + "\n"));
         return text.toString();
+    }
+
+    /** Puts each sentence of a long warning on its own indented line. */
+    private static String wrapped(String warning) {
+        return warning.length() <= LONGEST_ONE_LINE_WARNING
+                ? warning
+                : warning.replaceAll("\\. (?=[A-Z])", ".\n  ");
     }
 
     private static List<Blocker> failingSteps(Plan plan) {

@@ -21,7 +21,14 @@ record PlanTables(Plan plan, boolean complete) {
                 "Spec changes",
                 List.of(),
                 plan.getChangesList(),
-                it -> List.of(it.getPath(), it.getOldValue() + " → " + it.getNewValue()));
+                it ->
+                        List.of(
+                                it.getPath(),
+                                it.getOldValue()
+                                        + " → "
+                                        + (it.getNewValue().isEmpty()
+                                                ? "(removed)"
+                                                : it.getNewValue())));
     }
 
     String bindings() {

@@ -43,9 +43,12 @@ public final class StatusText {
                 .append(cluster.getK3SVersion())
                 .append("  etcd ")
                 .append(cluster.getEtcdVersion());
-        text.append(" (")
-                .append(cluster.getEtcdState().replace("not begun", "not started"))
-                .append(")\n");
+        if (!cluster.getEtcdState().equals("established")) {
+            text.append(" (")
+                    .append(cluster.getEtcdState().replace("not begun", "not started"))
+                    .append(')');
+        }
+        text.append('\n');
         if (cluster.getEndpointsCount() > 0) {
             text.append("  endpoint  ").append(String.join(", ", cluster.getEndpointsList()));
             if (cluster.hasVirtualIp()) {
@@ -105,9 +108,11 @@ public final class StatusText {
             boolean over = nearest.getNotAfter().getSeconds() < now.getSeconds();
             String length = Lengths.between(now, nearest.getNotAfter());
             extremes.add(
-                    "earliest certificate expiry: %s on %s, %s"
+                    "next certificate to expire: %s on %s, %s"
                             .formatted(
-                                    nearest.getSlot(),
+                                    nearest.getSlot().equals("identity")
+                                            ? "Davit agent"
+                                            : nearest.getSlot(),
                                     nearest.getHost(),
                                     over ? length + " ago" : "in " + length));
         }

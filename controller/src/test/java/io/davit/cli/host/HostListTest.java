@@ -6,6 +6,7 @@ import io.davit.proto.operator.v1.Host;
 import io.davit.proto.operator.v1.ListHostsResponse;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -38,5 +39,18 @@ class HostListTest {
         assertThat(listed("--cluster", "unassigned", "-o", "json"))
                 .contains("spare")
                 .doesNotContain(ID);
+    }
+
+    @Test
+    void aRetiredHostIsNoSpareAndIsNeverSeenInTheFuture() {
+        var list = new HostList();
+        var out = new StringWriter();
+        new CommandLine(list).setOut(new PrintWriter(out)).parseArgs();
+        var host = Host.newBuilder().setState("retired (wiped)").setCluster("unassigned");
+        host.getLastSeenBuilder().setSeconds(Instant.now().getEpochSecond() + 60);
+
+        list.show(ListHostsResponse.newBuilder().addHosts(host).build());
+
+        assertThat(out.toString()).contains(" 0s ago").doesNotContain("unassigned");
     }
 }

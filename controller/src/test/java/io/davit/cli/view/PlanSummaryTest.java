@@ -3,10 +3,13 @@ package io.davit.cli.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.controller.Specs;
+import io.davit.controller.model.spec.VersionNotes;
 import io.davit.controller.plan.step.AgentWork.Disposal;
 import io.davit.controller.plan.step.Approval;
+import io.davit.controller.server.api.PlanMessages;
 import io.davit.proto.operator.v1.Plan;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -128,5 +131,55 @@ class PlanSummaryTest {
         assertThat(PlanText.of(plan.build(), true))
                 .contains("  w10000\n", "w10000: swap is on")
                 .contains("w10000: common");
+    }
+
+    @Test
+    void aNewServerWithTheWorkerRoleIsAlsoListedAsAWorker() throws IOException {
+        String spec =
+                RealPlans.haExample().replaceFirst("\\[control-plane]", "[control-plane, worker]");
+
+        var bench = RealPlans.fresh(spec);
+        var preview =
+                PlanMessages.plan(
+                        bench.plan(), Map.of(), List.of(), bench.spec.cluster(), VersionNotes.NONE);
+
+        assertThat(summary(preview)).contains("3 workers  w1, w2, s1\n");
+    }
+
+    @Test
+    void aReplacedServerKeepsItsWorkerRole() {
+        var plan = Plan.newBuilder();
+        plan.addNewBindingsBuilder().setHost("vm3");
+        plan.addRemovalsBuilder().setHost("vm3").addRoles("control-plane").addRoles("worker");
+        plan.addStepsBuilder()
+                .setHost("vm3")
+                .setRole("control-plane")
+                .setKind("EnsureService")
+                .setEffect("start");
+
+        assertThat(summary(plan.build()))
+                .contains("+ Create  1 server  vm3\n  1 worker  vm3\n- Remove");
+    }
+
+    @Test
+    void aLongWarningHasOneSentencePerLine() {
+        String sentence = "Make sure that the machine at 192.0.2.1 is powered off.";
+        var plan =
+                Plan.newBuilder()
+                        .addWarnings("w1: it is offline. " + sentence + " " + sentence)
+                        .addWarnings("w2: swap is on. Turn it off.");
+
+        assertThat(PlanText.of(plan.build()))
+                .contains(
+                        "warning: w1: it is offline.\n  " + sentence + "\n  " + sentence + "\n",
+                        "warning: w2: swap is on. Turn it off.\n");
+    }
+
+    @Test
+    void aRemovedFieldIsMarked() {
+        var plan = Plan.newBuilder();
+        plan.addChangesBuilder().setPath("hosts[w1].address").setOldValue("192.0.2.1");
+
+        assertThat(PlanText.of(plan.build())).contains("192.0.2.1 → (removed)");
     }
 }

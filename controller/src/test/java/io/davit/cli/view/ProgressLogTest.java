@@ -9,6 +9,7 @@ import io.davit.proto.operator.v1.Operation;
 import io.davit.proto.operator.v1.OperationEvent;
 import io.davit.proto.operator.v1.OperationStep;
 import io.davit.proto.operator.v1.Plan;
+import io.davit.proto.operator.v1.PlannedStep;
 import io.davit.proto.operator.v1.StepState;
 import java.io.IOException;
 import java.time.Instant;
@@ -193,5 +194,53 @@ class ProgressLogTest {
                         "   30.0s  still running after 30s: w1: drain node w1: 2 Pods left (0 of 1"
                                 + " steps done)",
                         "   60.0s  waiting for the controller to continue (1 of 1 steps done)");
+    }
+
+    @Test
+    void aRestartedServerIsReadyBeforeItsLaterStepsRun() {
+        var plan = Plan.newBuilder();
+        for (String host : List.of("s1", "s2")) {
+            addServerStep(plan, host, "EnsureService").setWhat("k3s").setEffect("restart");
+            addServerStep(plan, host, "AwaitProbe");
+        }
+        addServerStep(plan, "s1", "RunAction");
+        addServerStep(plan, "s2", "RunAction");
+
+        assertThat(run(plan.build()))
+                .endsWith(
+                        "restarting k3s on s1",
+                        "server s1 is ready",
+                        "restarting k3s on s2",
+                        "server s2 is ready");
+    }
+
+    private static PlannedStep.Builder addServerStep(Plan.Builder plan, String host, String kind) {
+        return plan.addStepsBuilder()
+                .setId(host + "/" + kind)
+                .setHost(host)
+                .setRole("control-plane")
+                .setKind(kind)
+                .setTitle(kind);
+    }
+
+    @Test
+    void aSilentLogNamesTheStepThatWorksInsteadOfOneThatWaitsForIt() {
+        var plan = Plan.newBuilder();
+        addServerStep(plan, "s1", "AwaitTurn");
+        addServerStep(plan, "s1", "EnsureService");
+        addServerStep(plan, "s2", "WriteFile");
+        begin(plan.build());
+        for (int index : List.of(0, 2)) {
+            send(
+                    operation
+                            .getStepsBuilder(index)
+                            .setState(StepState.STEP_STATE_RUNNING)
+                            .setStartedAt(later(0)));
+        }
+
+        later(30);
+        log.tick(progress);
+
+        assertThat(lines.getLast()).contains("still running after 30s: s2: WriteFile");
     }
 }

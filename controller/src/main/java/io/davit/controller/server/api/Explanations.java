@@ -170,21 +170,26 @@ final class Explanations {
                 .build();
     }
 
+    static String rolesSummary(List<RoleHealth> roles) {
+        var unhealthy = roles.stream().filter(it -> !it.ok()).map(it -> it.role().text()).toList();
+        return unhealthy.isEmpty()
+                ? "its roles are healthy"
+                : "unhealthy roles: " + String.join(", ", unhealthy);
+    }
+
     private WhyResponse host(AcceptedCluster cluster, HostSpec host) throws InterruptedException {
         ClusterReadings readings = observer.of(List.of(cluster)).getFirst();
         return WhyResponse.newBuilder()
                 .setSubject("host " + host.name())
                 .setSummary(
-                        "host %s of cluster %s is %s; its roles are %s"
+                        "host %s of cluster %s is %s; %s"
                                 .formatted(
                                         host.name(),
                                         cluster.spec().cluster().name(),
                                         new HostMessages(readings)
                                                 .connection(host)
                                                 .replace("away", "offline"),
-                                        readings.roles(host).stream().allMatch(RoleHealth::ok)
-                                                ? "healthy"
-                                                : "not all healthy"))
+                                        rolesSummary(readings.roles(host))))
                 .addAllFindings(
                         findings(readings, ClusterCondition.of(readings)).stream()
                                 .filter(finding -> finding.getHost().equals(host.name()))

@@ -83,8 +83,12 @@ public final class PlanMessages {
             List<FieldChange> changes,
             ClusterSpec spec,
             VersionNotes notes) {
-        return plan(plan, checks, changes).toBuilder()
-                .addAllWarnings(notes.warnings())
+        var message = plan(plan, checks, changes).toBuilder();
+        for (var binding : message.getNewBindingsBuilderList()) {
+            spec.host(binding.getHost())
+                    .ifPresent(host -> host.roles().forEach(role -> binding.addRoles(role.text())));
+        }
+        return message.addAllWarnings(notes.warnings())
                 .setK3SVersion(spec.k3sVersion().toString())
                 .setK3SVersionNote(notes.k3s())
                 .setEtcdVersion(spec.etcdVersion().toString())

@@ -99,7 +99,7 @@ class StatusMessagesTest {
                 .contains("! /var/lib/etcd on e1 has only 50 of 1024 MiB free")
                 .contains("! certificate etcd.peer on e1 expires in 3 days")
                 .contains(
-                        "oldest health report: 10s ago (e1); earliest certificate expiry: etcd.peer"
+                        "oldest health report: 10s ago (e1); next certificate to expire: etcd.peer"
                                 + " on e1, in 3d");
     }
 

@@ -123,4 +123,14 @@ class WhyTest {
     void whereNothingIsWrongThatIsSaid() {
         assertThat(text()).endsWith("No problems found.\n");
     }
+
+    @Test
+    void theSummaryOfAHostNamesItsUnhealthyRoles() {
+        var etcd = new RoleHealth(Role.ETCD, RoleHealth.State.OK, "", "");
+        var worker = new RoleHealth(Role.WORKER, RoleHealth.State.NOT_OK, "", "");
+
+        assertThat(Explanations.rolesSummary(List.of(etcd))).isEqualTo("its roles are healthy");
+        assertThat(Explanations.rolesSummary(List.of(etcd, worker)))
+                .isEqualTo("unhealthy roles: worker");
+    }
 }
