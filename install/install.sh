@@ -282,6 +282,7 @@ put_token() {
   [ "$(readlink -f "$token")" != "$(readlink -f "/etc/davit/token")" ] || return 0
   (umask 077 && cat "$token" >"/etc/davit/token.davit-new")
   mv "/etc/davit/token.davit-new" "/etc/davit/token"
+  [ ! -f "$token" ] || say "The token was copied to /etc/davit/token. Delete $token when no other host needs it."
 }
 
 start_agent() {
@@ -340,7 +341,8 @@ install_controller() {
       "Next: systemctl enable --now davit"
   else
     say "The controller $version is installed." \
-      "Next: davit init --name $(uname -n)    then: systemctl enable --now davit"
+      "Next: davit init --name $(uname -n)    then: systemctl enable --now davit" \
+      "--name must be a DNS name or address at which your hosts can reach this machine."
   fi
 }
 

@@ -98,9 +98,9 @@ class HabitsTest {
                     nodes drain w1                  | use kubectl
                     get pods                        | unknown resource "pods"
                     get pods                        | use kubectl
-                    get pods                        | one of hosts, clusters
+                    get pods                        | one of these words: hosts, clusters
                     get hosts remove 3f9a01         | davit why --help
-                    get backup file                 | one of hosts, clusters
+                    get backup file                 | one of these words: hosts, clusters
                     ca rotate --dry-run             | run davit ca to see
                     adopt --confirm --dry-run       | without --confirm
                     hosts remove 3f9a01 --dry-run   | run davit hosts to see

@@ -330,7 +330,7 @@ class RotationIT {
         assertThat(cluster.plan(spec, "--allow-downtime", "--verbose").out())
                 .contains("create a new K3s server token and new etcd CAs")
                 .contains("server credentials rotated because s3 was force-removed")
-                .contains("the keys of the K3s CAs, which this step cannot rotate");
+                .contains("the keys of the K3s CAs, which Davit cannot rotate");
         assertThat(cluster.plan(spec, "--allow-downtime", "-o", "json").out())
                 .contains("server credentials, version 2");
 

@@ -86,7 +86,7 @@ class LostServerTest {
                 .filteredOn(step -> step.id().startsWith("s3/"))
                 .allSatisfy(step -> assertThat(step.dependsOn()).contains(ServerRotation.END));
         assertThat(plan.warnings())
-                .anyMatch(it -> it.contains("keys of the K3s CAs, which this step cannot rotate"));
+                .anyMatch(it -> it.contains("keys of the K3s CAs, which Davit cannot rotate"));
         assertThat(bench.run(plan, ALL)).isEmpty();
         assertThat(bench.bindings.host("s3")).isEmpty();
         assertThat(material(bench).agentToken().version()).isEqualTo(2);

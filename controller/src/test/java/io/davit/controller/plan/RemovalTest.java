@@ -330,7 +330,8 @@ class RemovalTest {
                 .containsExactly("w2/node/delete");
         assertThat(plan.removals()).allMatch(Plan.Removal::unreachable);
         assertThat(plan.warnings())
-                .anyMatch(w -> w.contains("agent token, which the host knows, is rotated"))
+                .anyMatch(
+                        w -> w.contains("rotates the K3s agent token because the host has a copy"))
                 .anyMatch(w -> w.contains("data from it without asking again. Local volumes stay"));
         assertThat(step(plan, "w2/host/unbind").work().what())
                 .contains("removes its worker role and K3s data but keeps its volumes");

@@ -173,9 +173,10 @@ public final class Enroller {
             keys.forget();
             if (tokens.destroy(identity.tokenId())) {
                 LOG.info(
-                        "join token {} was used to enroll this host; its file has been overwritten"
-                                + " and deleted",
-                        identity.tokenId());
+                        "join token {} was used to enroll this host; its file {} has been"
+                                + " overwritten and deleted",
+                        identity.tokenId(),
+                        tokens.file());
             }
         } catch (IOException e) {
             LOG.warn(

@@ -126,4 +126,9 @@ public final class TokenSource {
         AtomicFiles.syncDirectory(tokenFile.toAbsolutePath().resolveSibling(""));
         return true;
     }
+
+    /** Returns the path of the token file. */
+    Path file() {
+        return tokenFile;
+    }
 }

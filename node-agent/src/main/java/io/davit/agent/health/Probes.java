@@ -214,7 +214,9 @@ public final class Probes {
                             .map(String::strip)
                             .collect(Collectors.joining(", ", "{", "}"));
             throw new ProbeFailedException(
-                    "no server of backend %s is up: %s".formatted(probe.backend(), said), details);
+                    "no API server passes the HAProxy health check (backend %s): %s"
+                            .formatted(probe.backend(), said),
+                    details);
         }
         return details;
     }

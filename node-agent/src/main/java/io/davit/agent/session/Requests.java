@@ -195,9 +195,10 @@ final class Requests implements AutoCloseable {
 
     private void execute(Connection from, ExecuteBatch batch) {
         LOG.info(
-                "operation {}: {} steps received",
+                "operation {}: received {} {}",
                 Names.printable(batch.getOperationId()),
-                batch.getStepsCount());
+                batch.getStepsCount(),
+                batch.getStepsCount() == 1 ? "step" : "steps");
         boolean taken =
                 work.take(() -> {
                     if (submitted(batch) instanceof BatchAnswer.Refused refused) {

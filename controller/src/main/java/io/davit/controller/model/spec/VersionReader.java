@@ -199,7 +199,9 @@ final class VersionReader {
                         path,
                         "missing",
                         "cannot choose a version: " + not.why(),
-                        "write an exact version");
+                        "set %s to an exact version, such as %s"
+                                .formatted(
+                                        path, path.contains("etcd") ? "3.5.16" : "v1.34.1+k3s1"));
                 yield Optional.empty();
             }
         };

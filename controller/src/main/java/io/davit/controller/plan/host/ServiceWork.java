@@ -209,7 +209,7 @@ public final class ServiceWork {
                 var reason =
                         new Reason(
                                 Why.NOT_RUNNING,
-                                work.inventory().unit(unit).isEmpty() ? "new" : "");
+                                work.inventory().unit(unit).isEmpty() ? "the service is new" : "");
                 yield Optional.of(
                         add(step(List.of(), false, reason).with(Effect.START).after(after)));
             }

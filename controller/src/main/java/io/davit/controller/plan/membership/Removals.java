@@ -232,21 +232,21 @@ public final class Removals {
         }
         if (host.has(Role.ETCD) && !host.has(Role.CONTROL_PLANE)) {
             had.add(
-                    "The etcd CAs, which the host knows, are rotated: every etcd member and"
-                        + " control-plane host restarts. Its disk still contains all Kubernetes API"
-                        + " data: make sure that the machine is powered off.");
+                    "Davit rotates the etcd CAs because the host had access to them: every etcd"
+                            + " member and control-plane host restarts. Its disk still contains all"
+                            + " Kubernetes API data: make sure that the machine is powered off.");
         }
         if (host.has(Role.CONTROL_PLANE)) {
             had.add(
-                    "The tokens and etcd CAs, which the host knows, are rotated: every etcd member,"
-                        + " control-plane host and worker restarts. The host also has the keys of"
-                        + " the K3s CAs, which this step cannot rotate: anyone with these keys can"
-                        + " become an admin of this cluster.");
+                    "Davit rotates the K3s tokens and the etcd CAs because the host had access to"
+                        + " them: every etcd member, control-plane host and worker restarts. The"
+                        + " host also has the keys of the K3s CAs, which Davit cannot rotate:"
+                        + " anyone with these keys can become an admin of this cluster.");
         } else if (host.has(Role.WORKER)) {
             had.add(
-                    "The K3s agent token, which the host knows, is rotated: K3s restarts on every"
-                            + " control-plane host and worker. The host's kubelet certificate stays"
-                            + " valid until it expires.");
+                    "Davit rotates the K3s agent token because the host has a copy: K3s restarts on"
+                            + " every control-plane host and worker. The host's kubelet certificate"
+                            + " stays valid until it expires.");
         }
         if (host.has(Role.LOAD_BALANCER)) {
             had.add(

@@ -196,7 +196,7 @@ final class Replacements {
                                 + " different name instead. "
                         : "")
                 + (spec.has(Role.CONTROL_PLANE)
-                        ? "It also has the keys of the K3s CAs, which this step cannot rotate. "
+                        ? "It also has the keys of the K3s CAs, which Davit cannot rotate. "
                         : "");
     }
 

@@ -54,7 +54,7 @@ public final class Soak {
                         Role.CONTROL_PLANE.text(),
                         context.nodeIsUp(host),
                         Deadlines.NODE_READY),
-                new Reason(Why.NOT_READY, "node"),
+                new Reason(Why.NOT_READY, "the node must still be ready"),
                 List.of(id));
         return List.of(id, work.stepId("soaked"));
     }

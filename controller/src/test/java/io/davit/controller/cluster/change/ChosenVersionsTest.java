@@ -194,7 +194,8 @@ class ChosenVersionsTest {
                 .satisfies(problem -> {
                     assertThat(problem.path()).isEqualTo("k3s.version");
                     assertThat(problem.message()).contains("/channels answered 503");
-                    assertThat(problem.remedy()).isEqualTo("write an exact version");
+                    assertThat(problem.remedy())
+                            .isEqualTo("set k3s.version to an exact version, such as v1.34.1+k3s1");
                 });
         String typo = ClusterBench.BARE.replace("roles: [worker]}", "roles: [worke]}");
         bench.server.broken(false);

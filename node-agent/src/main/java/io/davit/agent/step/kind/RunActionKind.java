@@ -51,10 +51,18 @@ final class RunActionKind implements StepKind {
         if (action instanceof Action.UnixSocketLine line && line.done().isPresent()) {
             return check(line, line.done().get(), step.getRunAction().getArgsMap(), host);
         }
-        if (action instanceof Action.NodeTask) {
+        if (action instanceof Action.NodeTask task) {
             String node = step.getRunAction().getArgsOrDefault("name", "");
-            return Comparison.Different.of(
-                    "would call the API server on this host for node " + node, List.of());
+            String verb =
+                    switch (task.task()) {
+                        case CORDON -> "cordon";
+                        case UNCORDON -> "uncordon";
+                        case DRAIN, EVICT -> "drain";
+                        case DELETE -> "delete";
+                        case FORGET_PASSWORD -> "delete the K3s password of";
+                        case LABEL -> "set the labels and taints of";
+                    };
+            return Comparison.Different.of("would %s node %s".formatted(verb, node), List.of());
         }
         if (action instanceof Action.JobTask) {
             return Comparison.Different.of("would run a Job and wait for it to finish", List.of());

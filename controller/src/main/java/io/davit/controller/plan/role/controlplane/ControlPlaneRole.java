@@ -516,7 +516,7 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                 "await-api",
                 List.of(ProbeCall.of("readyz")),
                 Deadlines.HEALTHY,
-                new Reason(Why.NOT_READY, "API"),
+                new Reason(Why.NOT_READY, "the API server must be ready"),
                 List.of());
         work.action(
                 "forget-password",

@@ -189,7 +189,7 @@ public final class LoadBalancerRole implements LoadBalancerPlanner {
                                 ProbeCall.of("haproxy-serving"), ProbeCall.of("keepalived-serving"))
                         : List.of(ProbeCall.of("haproxy-serving")),
                 Deadlines.HEALTHY,
-                new Reason(Why.NOT_READY, "balances"),
+                new Reason(Why.NOT_READY, "the load balancer must be serving"),
                 List.of());
         if (!joined) {
             work.controller(

@@ -184,7 +184,7 @@ public final class WorkerRole implements RolePlanner {
                 "await",
                 List.of(ProbeCall.of("kubelet")),
                 Deadlines.HEALTHY,
-                new Reason(Why.NOT_READY, "kubelet"),
+                new Reason(Why.NOT_READY, "the kubelet must be healthy"),
                 List.of());
         awaited.ifPresent(probe -> await(context, draft, work, "await-version", probe));
         String node = await(context, draft, work, "await-node", context.nodeIsUp(host));
@@ -263,7 +263,7 @@ public final class WorkerRole implements RolePlanner {
                         "control-plane",
                         probe,
                         Deadlines.NODE_READY),
-                new Reason(Why.NOT_READY, "node"),
+                new Reason(Why.NOT_READY, "the node must be ready"),
                 List.of());
         return work.stepId(what);
     }
