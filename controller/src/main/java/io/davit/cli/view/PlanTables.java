@@ -33,8 +33,7 @@ record PlanTables(Plan plan, boolean complete) {
 
     String bindings() {
         return table(
-                "New hosts (compare the fingerprint words with the output of `davit-agent"
-                        + " fingerprint` on each host)",
+                "New hosts (compare each fingerprint with `davit-agent fingerprint` on the host)",
                 List.of(),
                 plan.getNewBindingsList(),
                 it ->

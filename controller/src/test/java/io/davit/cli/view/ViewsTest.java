@@ -123,7 +123,7 @@ class ViewsTest {
 
                         ! Restart  1 etcd member  e1
 
-                        New hosts (compare the fingerprint words with the output of `davit-agent fingerprint` on each host)
+                        New hosts (compare each fingerprint with `davit-agent fingerprint` on the host)
                           e1  198.18.0.11  ab  lusab babad
 
                         Apply is blocked:
