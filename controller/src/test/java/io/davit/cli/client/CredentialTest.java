@@ -79,7 +79,7 @@ class CredentialTest {
                             .removeOperator(
                                     RemoveOperatorRequest.newBuilder().setName("anna").build()));
         }
-        assertThatThrownBy(() -> use(Clock.systemUTC())).hasMessageContaining("not known here");
+        assertThatThrownBy(() -> use(Clock.systemUTC())).hasMessageContaining("does not exist");
         assertThat(Credential.read(folder())).isEqualTo(anna);
     }
 }

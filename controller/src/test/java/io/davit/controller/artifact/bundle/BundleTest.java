@@ -136,7 +136,7 @@ class BundleTest {
             byte[] cut = Arrays.copyOf(tar, length);
             assertThatThrownBy(() -> taken(cut)).as("cut at %d", length).isNotNull();
         }
-        isRefused(Arrays.copyOf(tar, tar.length - 1), "cut");
+        isRefused(Arrays.copyOf(tar, tar.length - 1), "truncated");
         isRefused(Arrays.copyOf(tar, tar.length + 1), "behind the end");
     }
 
@@ -303,7 +303,7 @@ class BundleTest {
                                         "00")),
                 "does not contain more_1_amd64.deb");
         set(TestBundles.set(text -> text + text), "twice");
-        set(TestBundles.bytes("no tar"), "it is cut");
+        set(TestBundles.bytes("no tar"), "the archive is truncated");
         set(
                 TestBundles.tar(Map.of("haproxy_1_amd64.deb", new byte[1])),
                 "does not begin with Packages");
