@@ -31,7 +31,8 @@ final class SpecOptions {
             paramLabel = "NAME",
             description =
                     "Use this if the machine of this host was lost or reinstalled. The machine that"
-                            + " now connects from the same address replaces it. Can be repeated.")
+                        + " now connects from the host's address in the spec replaces it. Can be"
+                        + " repeated.")
     private List<String> replace = new ArrayList<>();
 
     /** The file's content, read now. */

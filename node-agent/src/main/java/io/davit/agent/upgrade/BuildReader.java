@@ -213,7 +213,7 @@ final class BuildReader {
             var matcher = SUM.matcher(line);
             if (!matcher.matches() || !FILE.matcher(matcher.group(2)).matches()) {
                 throw new IOException(
-                        "line %d of SHA256SUMS is \"%s\"; expected \"SHA-256  FILE\" with a file of the build"
+                        "line %d of SHA256SUMS is \"%s\"; expected a SHA-256 checksum, two spaces, and a file name that is allowed in an agent archive"
                                 .formatted(number, Names.printable(line)));
             }
             sums.put(matcher.group(2), matcher.group(1));

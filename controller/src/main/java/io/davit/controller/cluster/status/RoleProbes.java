@@ -72,8 +72,8 @@ final class RoleProbes {
                                     id.isEmpty()
                                             ? RoleHealth.notOk(
                                                     role,
-                                                    "no machine is assigned to this host name from"
-                                                            + " the spec")
+                                                    "no machine is assigned to this host, although"
+                                                            + " the spec lists it")
                                             : new Asking(cluster, host, id.get(), role)
                                                     .ask(servers, holders);
                     answers.add(threads.submit(ask));

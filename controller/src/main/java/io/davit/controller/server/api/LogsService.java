@@ -85,11 +85,17 @@ public final class LogsService extends LogsGrpc.LogsImplBase {
                             .formatted(Integer.toUnsignedString(request.getTail())),
                     "request fewer lines, or run journalctl on the host");
         }
-        if (request.getCursor().length() > LONGEST_CURSOR || request.getSince().getSeconds() < 0) {
+        if (request.getCursor().length() > LONGEST_CURSOR) {
             throw Answers.refusal(
                     Status.INVALID_ARGUMENT,
-                    "cannot read logs: the cursor must come from an earlier answer, and the field"
-                            + " \"since\" must not be negative");
+                    "cannot read logs: the field cursor is too long",
+                    "use the cursor from the previous response, or leave it empty");
+        }
+        if (request.getSince().getSeconds() < 0) {
+            throw Answers.refusal(
+                    Status.INVALID_ARGUMENT,
+                    "cannot read logs: the field since is negative; expected a duration such as"
+                            + " 10m");
         }
     }
 
