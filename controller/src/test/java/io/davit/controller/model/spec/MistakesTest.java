@@ -105,9 +105,9 @@ class MistakesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1.36, something-quite-new=1, check that v1.36 has it",
+        "1.36, something-quite-new=1, check that your Kubernetes version v1.36 has it",
         "1.36, max-pod=200, did you mean \"max-pods\"?",
-        "1.31, feature-gates=KMSv2=true, check that v1.31 has it"
+        "1.31, feature-gates=KMSv2=true, check that your Kubernetes version v1.31 has it"
     })
     void anUnlistedNameOfAnotherVersionIsAWarning(String minor, String flag, String expected) {
         var read = read(withServerKeys(minor, "kubelet-arg: [" + flag + "]"));
