@@ -1,13 +1,12 @@
 package io.davit.controller.plan.context;
 
-import io.davit.controller.plan.Planner;
 import io.davit.controller.plan.material.ServerCredentials;
 import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.EtcdState;
 import java.util.List;
 
 /**
- * What each role of a cluster contributes to a plan; {@link Planner} asks them in this order.
+ * What each role of a cluster contributes to a plan; the planner calls them in this order.
  *
  * @param reboots of hosts with whatever roles; asked for a plan of their own
  */

@@ -11,6 +11,11 @@ public final class StepIds {
 
     private StepIds() {}
 
+    /** Returns the ID of the step in which a host probes the ports of its peers. */
+    public static String reachPeers(String host) {
+        return host + "/host/reach";
+    }
+
     /** Returns the ID of the step that releases a host from its cluster. */
     public static String unbind(String host) {
         return host + "/host/unbind";

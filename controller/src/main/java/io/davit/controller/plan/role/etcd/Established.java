@@ -2,9 +2,9 @@ package io.davit.controller.plan.role.etcd;
 
 import io.davit.controller.model.observed.RoleInventory.UnitState;
 import io.davit.controller.model.spec.Role;
-import io.davit.controller.plan.Planner;
 import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanContext;
+import io.davit.controller.plan.context.StepIds;
 import io.davit.controller.plan.host.ServiceWork.Change;
 import io.davit.controller.plan.host.ServiceWork.Downtime;
 import io.davit.controller.plan.rollout.TurnGate;
@@ -119,7 +119,7 @@ final class Established {
     private List<String> reached() {
         return context.hosts().values().stream()
                 .filter(host -> host.has(Role.ETCD) || host.has(Role.CONTROL_PLANE))
-                .map(host -> Planner.reachStep(host.name()))
+                .map(host -> StepIds.reachPeers(host.name()))
                 .filter(draft::has)
                 .toList();
     }
