@@ -33,6 +33,7 @@ import io.davit.controller.plan.step.ControllerWork;
 import io.davit.controller.plan.step.ControllerWork.Parting;
 import io.davit.controller.plan.step.EtcdState;
 import io.davit.controller.plan.step.FirstServer;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.LeastVersions;
 import io.davit.controller.plan.step.Plan;
 import io.davit.controller.plan.step.ProbeCall;
@@ -73,10 +74,10 @@ public final class Bench {
     public Optional<AgentWork.Disposal> takeDown = Optional.empty();
     public Set<String> only = Set.of();
     public LeastVersions least = LeastVersions.ANY;
-    public Optional<Approval.Snapshot> snapshot = Optional.empty();
+    public Optional<Intent.Snapshot> snapshot = Optional.empty();
     public boolean certificatesOnly;
-    public Optional<Approval.Restore> restore = Optional.empty();
-    public Optional<Approval.Reboot> reboot = Optional.empty();
+    public Optional<Intent.Restore> restore = Optional.empty();
+    public Optional<Intent.Reboot> reboot = Optional.empty();
 
     /** Whose member leads, as etcd says. */
     public Optional<HostId> etcdLeader = Optional.empty();
@@ -144,18 +145,20 @@ public final class Bench {
                 catalog(spec).with(packageSets),
                 material.material(spec.cluster().name()),
                 timer.now(),
-                new Approval(
-                        allowDowntime,
-                        false,
-                        false,
-                        unreachable,
-                        takeDown,
-                        only,
-                        least,
-                        snapshot,
-                        certificatesOnly,
-                        restore,
-                        reboot));
+                new Approval(intent(), allowDowntime, false, unreachable).with(least));
+    }
+
+    /** Returns the intent that the public fields select. */
+    public Intent intent() {
+        if (certificatesOnly) {
+            return new Intent.RenewCertificates();
+        }
+        return Optional.<Intent>empty()
+                .or(() -> snapshot)
+                .or(() -> takeDown.map(Intent.TakeDown::new))
+                .or(() -> reboot)
+                .or(() -> restore)
+                .orElse(only.isEmpty() ? new Intent.Apply() : new Intent.ChangeWorkers(only));
     }
 
     private ObservedCluster observed() {

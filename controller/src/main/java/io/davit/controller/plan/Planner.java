@@ -1,6 +1,7 @@
 package io.davit.controller.plan;
 
 import io.davit.controller.plan.context.PlanBuilder;
+import io.davit.controller.plan.context.PlanContext;
 import io.davit.controller.plan.context.PlanInput;
 import io.davit.controller.plan.context.Roles;
 import io.davit.controller.plan.context.RunningVersions;
@@ -10,7 +11,7 @@ import io.davit.controller.plan.membership.TakeDown;
 import io.davit.controller.plan.rotation.CertificateRenewal;
 import io.davit.controller.plan.snapshot.SnapshotRestore;
 import io.davit.controller.plan.snapshot.SnapshotStep;
-import io.davit.controller.plan.step.Approval;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.Plan;
 
 /**
@@ -36,58 +37,61 @@ public final class Planner {
     }
 
     public Plan plan(PlanInput input) {
-        var draft = new PlanBuilder();
-        var approval = input.approval();
-        if (approval.snapshot().isPresent()) {
-            SnapshotStep.plan(input, approval.snapshot().get(), draft);
-        } else if (approval.certificatesOnly()) {
-            var whole = new PlanBuilder();
-            apply(input, whole);
-            CertificateRenewal.plan(whole, draft);
-        } else if (approval.takeDown().isPresent()) {
-            TakeDown.plan(Binder.leaveAll(input, draft), approval.takeDown().get(), draft);
-        } else if (approval.reboot().isPresent()) {
-            roles.reboots().plan(Binder.bind(input, new PlanBuilder()), draft);
-        } else if (approval.restore().isPresent()) {
-            restore(input, approval.restore().get(), draft);
-        } else {
-            apply(
-                    input.record().restoreIsUnderWay() ? SnapshotRestore.staying(input) : input,
-                    draft);
+        var plan = new PlanBuilder();
+        switch (input.approval().intent()) {
+            case Intent.Apply _ -> phases(input, plan).planCluster();
+            case Intent.ChangeWorkers _ -> phases(input, plan).planWorkers();
+            case Intent.RenewCertificates _ -> CertificateRenewal.plan(fullApply(input), plan);
+            case Intent.Snapshot snapshot -> SnapshotStep.plan(input, snapshot, plan);
+            case Intent.Restore snapshot -> restore(input, snapshot, plan);
+            case Intent.Reboot _ -> roles.reboots().plan(bind(input), plan);
+            case Intent.TakeDown(var data) ->
+                    TakeDown.plan(Binder.leaveAll(input, plan), data, plan);
         }
-        OlderAgents.check(input, draft);
-        return draft.finish(input.spec().cluster().name(), input.spec().generation());
+        OlderAgents.check(input, plan);
+        return plan.finish(input.spec().cluster().name(), input.spec().generation());
     }
 
     /** Returns the versions that the cluster's hosts run. */
     public RunningVersions running(PlanInput input) {
-        return new RunningVersions(Binder.bind(input, new PlanBuilder()));
+        return new RunningVersions(bind(input));
     }
 
-    private void restore(PlanInput input, Approval.Restore snapshot, PlanBuilder draft) {
-        var bound = Binder.bind(input, new PlanBuilder());
-        if (snapshot.isDone(input.record()) || !bound.complete()) {
-            apply(SnapshotRestore.staying(input), draft);
+    /** No host leaves the cluster until a restore has finished. */
+    private ApplyPhases phases(PlanInput input, PlanBuilder plan) {
+        boolean restoring = input.record().restoreIsUnderWay();
+        return new ApplyPhases(roles, restoring ? SnapshotRestore.staying(input) : input, plan);
+    }
+
+    /** Returns a separate plan with everything that an apply would do. */
+    private PlanBuilder fullApply(PlanInput input) {
+        var plan = new PlanBuilder();
+        new ApplyPhases(roles, input, plan).planCluster();
+        return plan;
+    }
+
+    /** Stops the cluster and replaces etcd's data; an ordinary apply then starts it again. */
+    private void restore(PlanInput input, Intent.Restore snapshot, PlanBuilder plan) {
+        var cluster = bind(input);
+        if (snapshot.isDone(input.record()) || !cluster.complete()) {
+            new ApplyPhases(roles, SnapshotRestore.staying(input), plan).planCluster();
             return;
         }
-        var next = roles.etcd().restored(bound, snapshot);
-        var restore = new SnapshotRestore(bound, snapshot, next);
-        restore.check(draft);
-        var then = new PlanBuilder();
-        apply(restore.outcome(input), then);
-        draft.adopt(then);
-        if (draft.blockers().isEmpty()) {
+        var members = roles.etcd().restored(cluster, snapshot);
+        var restore = new SnapshotRestore(cluster, snapshot, members);
+        restore.check(plan);
+        var restart = fullApply(restore.outcome(input));
+        plan.adopt(restart);
+        if (plan.blockers().isEmpty()) {
             restore.plan(
-                    then.steps(), draft, () -> roles.etcd().makeData(bound, next, snapshot, draft));
+                    restart.steps(),
+                    plan,
+                    () -> roles.etcd().makeData(cluster, members, snapshot, plan));
         }
     }
 
-    private void apply(PlanInput input, PlanBuilder draft) {
-        var phases = new ApplyPhases(roles, input, draft);
-        if (input.approval().onlyHosts().isEmpty()) {
-            phases.planCluster();
-        } else {
-            phases.planWorkers();
-        }
+    /** Finds the machine for each host, and ignores the blockers for hosts that have none. */
+    private static PlanContext bind(PlanInput input) {
+        return Binder.bind(input, new PlanBuilder());
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.davit.controller.Specs;
 import io.davit.controller.model.spec.VersionNotes;
 import io.davit.controller.plan.step.AgentWork.Disposal;
-import io.davit.controller.plan.step.Approval;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.server.api.PlanMessages;
 import io.davit.proto.operator.v1.Plan;
 import java.io.IOException;
@@ -82,7 +82,7 @@ class PlanSummaryTest {
     void theRebootOfTheOnlyServerIsDowntime() {
         var bench = RealPlans.running(Specs.SMALL);
         bench.allowDowntime = true;
-        bench.reboot = Optional.of(new Approval.Reboot(Map.of("s1", "boot-0")));
+        bench.reboot = Optional.of(new Intent.Reboot(Map.of("s1", "boot-0")));
 
         assertThat(summary(RealPlans.of(bench)))
                 .contains("the Kubernetes API is unavailable", "! Reboot  1 host  s1\n");

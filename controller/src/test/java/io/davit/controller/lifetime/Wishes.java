@@ -3,6 +3,7 @@ package io.davit.controller.lifetime;
 import io.davit.controller.cluster.change.Request;
 import io.davit.controller.plan.material.CredentialRotation;
 import io.davit.controller.plan.step.Approval;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.Plan;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -35,7 +36,7 @@ final class Wishes {
         seen = "";
         return new Request.Apply(
                 file.getBytes(StandardCharsets.UTF_8),
-                new Approval(allowDowntime, false, unreachable, Optional.empty()),
+                new Approval(new Intent.Apply(), allowDowntime, false, unreachable),
                 removals,
                 CredentialRotation.of(rotateCredentials, false),
                 replaced,

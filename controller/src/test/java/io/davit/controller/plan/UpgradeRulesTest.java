@@ -22,6 +22,7 @@ import io.davit.controller.plan.context.PlanInput;
 import io.davit.controller.plan.rollout.UpgradeTest;
 import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.Plan;
 import io.davit.controller.simulate.SimulatedApi;
 import java.nio.charset.StandardCharsets;
@@ -95,7 +96,7 @@ class UpgradeRulesTest {
                 List.of(NEW, ETCD),
                 bench -> {
                     bench.fleet.api().held.put("w1", List.of(pod));
-                    bench.reboot = Optional.of(new Approval.Reboot(Map.of("w1", "boot-0")));
+                    bench.reboot = Optional.of(new Intent.Reboot(Map.of("w1", "boot-0")));
                 },
                 host,
                 cause,

@@ -156,7 +156,7 @@ public final class Acceptance {
                         actor,
                         "davit.operator.v1.EtcdSnapshots/Restore",
                         "cluster/" + spec.cluster().name(),
-                        operation.approval().restore().toString()),
+                        operation.approval().intent().toString()),
                 "",
                 seen,
                 yaml,
@@ -436,7 +436,7 @@ public final class Acceptance {
                         actor,
                         "davit.operator.v1.EtcdSnapshots/Take",
                         "cluster/" + operation.cluster(),
-                        operation.approval().snapshot().toString()),
+                        operation.approval().intent().toString()),
                 transaction -> begin(transaction, operation));
     }
 
@@ -447,7 +447,7 @@ public final class Acceptance {
                         actor,
                         "davit.operator.v1.Clusters/RebootHosts",
                         "cluster/" + operation.cluster(),
-                        operation.approval().reboot().toString()),
+                        operation.approval().intent().toString()),
                 transaction -> begin(transaction, operation));
     }
 

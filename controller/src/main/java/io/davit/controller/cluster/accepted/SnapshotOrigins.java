@@ -9,6 +9,7 @@ import io.davit.controller.engine.ports.MaterialSource;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.model.version.K3sVersion;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.security.audit.Actor;
 import java.util.Comparator;
 import java.util.Map;
@@ -42,7 +43,7 @@ public final class SnapshotOrigins implements SnapshotStore.Origins {
     public boolean isAskedFor(String name) {
         return operations
                 .find(name)
-                .filter(it -> it.approval().snapshot().isPresent())
+                .filter(it -> it.approval().intent() instanceof Intent.Snapshot)
                 .filter(it -> !it.operator().equals(Actor.controller().name()))
                 .isPresent();
     }

@@ -19,6 +19,7 @@ import io.davit.controller.model.spec.VersionNotes;
 import io.davit.controller.plan.step.AgentWork;
 import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.LeastVersions;
 import io.davit.controller.plan.step.Plan;
 import io.davit.controller.security.access.AccessLevel;
@@ -256,25 +257,28 @@ public final class ClusterLifecycle {
                 var asked = planner.versionsAfter(apply.rotation(), wanted.record(), wanted.name());
                 yield withOwedRotation(apply.approval().with(asked), wanted);
             }
-            case Request.TakeDown down -> Approval.toTakeDown(down.data(), down.unreachable());
+            case Request.TakeDown down ->
+                    new Approval(new Intent.TakeDown(down.data()), true, false, down.unreachable());
             case Request.RemoveHosts remove ->
-                    Approval.toRemove(
-                                    remove.hosts(),
+                    new Approval(
+                                    new Intent.Apply(),
                                     remove.allowDowntime(),
                                     remove.forceDrain(),
                                     remove.unreachable())
+                            .only(remove.unreachable().isEmpty() ? remove.hosts() : Set.of())
                             .erasingVolumes(remove.eraseVolumes());
-            case Request.JoinPool join -> Approval.toJoin(join.hosts());
-            case Request.StepIn stepIn -> Approval.toStepIn(stepIn.host());
-            case Request.RenewCertificates _ -> Approval.toRenewCertificates();
+            case Request.JoinPool join -> Approval.of(false).only(join.hosts());
+            case Request.StepIn stepIn -> Approval.of(false).only(Set.of(stepIn.host()));
+            case Request.RenewCertificates _ -> Approval.of(new Intent.RenewCertificates());
             case Request.Restore restore ->
                     RestorableSnapshot.approval(
                             wanted, restore, snapshots.held(restore.snapshot()));
             case Request.Reboot reboot ->
-                    Approval.toReboot(
+                    new Approval(
                             planner.boots(wanted.accepted(), reboot.hosts()),
                             reboot.allowDowntime(),
-                            reboot.forceDrain());
+                            reboot.forceDrain(),
+                            Set.of());
             case Request.TakeSnapshot _ when wanted.record().restoreIsUnderWay() ->
                     throw refused(
                             Blocker.of(
@@ -284,7 +288,7 @@ public final class ClusterLifecycle {
             case Request.TakeSnapshot _ ->
                     switch (snapshots.choose(wanted.accepted())) {
                         case SnapshotSource.Chosen(var host, _) ->
-                                Approval.toSnapshot(ids.next(), host);
+                                Approval.of(new Intent.Snapshot(ids.next(), host));
                         case SnapshotSource.Nobody(var why) ->
                                 throw new AnsweredException(new Refused(why));
                     };
@@ -308,7 +312,7 @@ public final class ClusterLifecycle {
     private List<String> warnings(Wanted wanted, Approval approval) {
         var warnings = new ArrayList<String>();
         wanted.standIns().forEach(it -> warnings.add(it.text() + ": " + it.request()));
-        if (approval.restore().isPresent() && !wanted.changes().isEmpty()) {
+        if (approval.restoresSnapshot() && !wanted.changes().isEmpty()) {
             warnings.add(
                     "this changes the spec that the controller stores for the cluster; afterwards,"
                             + " update these fields in your own copy: "
@@ -452,8 +456,8 @@ public final class ClusterLifecycle {
                         : wanted.bindings();
         var operation =
                 OperationRecord.start(
-                                approval.snapshot()
-                                        .map(Approval.Snapshot::name)
+                                approval.as(Intent.Snapshot.class)
+                                        .map(Intent.Snapshot::name)
                                         .orElseGet(ids::next),
                                 plan.cluster(),
                                 plan.generation(),

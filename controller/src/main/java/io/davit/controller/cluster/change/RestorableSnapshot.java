@@ -6,10 +6,12 @@ import io.davit.controller.model.version.K3sVersion;
 import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.EtcdState;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.Restored;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** What is known of a snapshot to which a cluster is to go back; or why it cannot. */
 final class RestorableSnapshot {
@@ -28,7 +30,7 @@ final class RestorableSnapshot {
 
     /** While a restore is under way nothing runs that could tell which versions its data need. */
     static List<Blocker> againstOlderVersions(Wanted wanted, Approval approval) {
-        if (!wanted.record().restoreIsUnderWay() || approval.restore().isPresent()) {
+        if (!wanted.record().restoreIsUnderWay() || approval.restoresSnapshot()) {
             return List.of();
         }
         var with = wanted.seen().orElseThrow().spec().cluster();
@@ -87,8 +89,8 @@ final class RestorableSnapshot {
         var restored = wanted.record().restored();
         long revision = snapshot.content().revision();
         long revisions = Math.max(REVISIONS, restored.revision() + REVISIONS - revision);
-        return Approval.toRestore(
-                new Approval.Restore(
+        var intent =
+                new Intent.Restore(
                         snapshot.name(),
                         snapshot.takenAt(),
                         snapshot.content().sha256(),
@@ -99,7 +101,8 @@ final class RestorableSnapshot {
                                 revision + revisions,
                                 snapshot.origin().serverToken()),
                         snapshot.origin().joined(),
-                        request.off()));
+                        request.off());
+        return new Approval(intent, true, false, Set.of());
     }
 
     private static AnsweredException refused(String cause, String remedy) {

@@ -6,7 +6,6 @@ import io.davit.controller.cluster.change.ClusterLifecycle;
 import io.davit.controller.cluster.change.Request;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
-import io.davit.controller.plan.step.Approval;
 import io.davit.controller.security.audit.Actor;
 import java.time.Clock;
 import java.time.Duration;
@@ -93,7 +92,7 @@ public final class CertificateUpkeep implements AutoCloseable {
                         .filter(it ->
                                 it.state()
                                         != OperationState.PAUSED) // it can be resumed all the same
-                        .filter(it -> isOfAPerson(it.approval()))
+                        .filter(it -> !it.approval().intent().startsAutomatically())
                         .isPresent();
         if (!waits) {
             waiting.remove(cluster);
@@ -102,13 +101,6 @@ public final class CertificateUpkeep implements AutoCloseable {
         Instant now = clock.instant();
         Instant since = waiting.computeIfAbsent(cluster, _ -> now);
         return now.isBefore(since.plus(LEFT_TO_A_PERSON));
-    }
-
-    /** Not what a timer or the controller began: it comes again by itself. */
-    private static boolean isOfAPerson(Approval approval) {
-        return !approval.certificatesOnly()
-                && approval.snapshot().isEmpty()
-                && approval.onlyHosts().isEmpty();
     }
 
     @Override

@@ -156,7 +156,7 @@ public final class SpareMachines implements AutoCloseable {
                         cluster.spec().cluster().name(),
                         it ->
                                 !it.operator().equals(Actor.controller().name())
-                                        && it.approval().snapshot().isEmpty())
+                                        && it.approval().intent().changesCluster())
                 .filter(it -> it.state() != OperationState.DONE)
                 .filter(it -> it.state() != OperationState.INCOMPLETE) // it waits for such a host
                 .map(it -> "operation %s has not finished".formatted(it.id()));

@@ -26,6 +26,7 @@ import io.davit.controller.plan.step.Bindings;
 import io.davit.controller.plan.step.Catalog;
 import io.davit.controller.plan.step.ClusterRecord;
 import io.davit.controller.plan.step.FirstServer;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.LeastVersions;
 import io.davit.controller.plan.step.Plan;
 import java.time.Duration;
@@ -88,12 +89,11 @@ public final class LivePlanner {
      */
     public Plan plan(ValidSpec spec, Bindings bindings, ClusterRecord record, Approval approval)
             throws InterruptedException {
-        if (approval.snapshot().isPresent()) {
-            return snapshot(spec, bindings, record, approval, approval.snapshot().get());
-        }
-        return approval.reboot().isPresent()
-                ? reboots(spec, bindings, record, approval)
-                : whole(spec, bindings, record, approval);
+        return switch (approval.intent()) {
+            case Intent.Snapshot snapshot -> snapshot(spec, bindings, record, approval, snapshot);
+            case Intent.Reboot _ -> reboots(spec, bindings, record, approval);
+            default -> whole(spec, bindings, record, approval); // observes everything
+        };
     }
 
     /** Asks only the host that it comes from; the rest of the cluster may be in any state. */
@@ -102,7 +102,7 @@ public final class LivePlanner {
             Bindings bindings,
             ClusterRecord record,
             Approval approval,
-            Approval.Snapshot wanted)
+            Intent.Snapshot wanted)
             throws InterruptedException {
         String cluster = spec.cluster().name();
         if (blobs.holds(cluster, wanted.name())) {
@@ -138,7 +138,7 @@ public final class LivePlanner {
      * The boots that are to end: those of these hosts now, or of all of the cluster that say that
      * they need another one.
      */
-    public Approval.Reboot boots(AcceptedCluster cluster, Set<String> names)
+    public Intent.Reboot boots(AcceptedCluster cluster, Set<String> names)
             throws InterruptedException {
         var observed = observe(cluster.spec(), cluster.bindings());
         var boots = new TreeMap<String, String>();
@@ -156,7 +156,7 @@ public final class LivePlanner {
                                     : names.contains(host.name()))
                     .ifPresent(facts -> boots.put(host.name(), facts.bootId()));
         }
-        return new Approval.Reboot(boots);
+        return new Intent.Reboot(boots);
     }
 
     /** Which versions the servers and etcd's members of an accepted cluster run now. */
@@ -181,13 +181,14 @@ public final class LivePlanner {
             throws InterruptedException {
         var seen = observe(spec, bindings);
         boolean built = record.firstServer() instanceof FirstServer.Started;
+        boolean takeDown = approval.intent() instanceof Intent.TakeDown;
         // Later it is the cluster's own, also where its holder leaves or is away.
         var hosts =
-                !built && approval.takeDown().isEmpty() && approval.onlyHosts().isEmpty()
+                !built && !takeDown && approval.onlyHosts().isEmpty()
                         ? virtualIp.readInto(seen, spec.cluster())
                         : seen;
         var observed =
-                approval.takeDown().isEmpty() && built
+                !takeDown && built
                         ? etcd.readInto(
                                 readNodes(hosts, servers(spec, bindings, record), READ_NODES),
                                 bindings.hosts(spec.cluster(), Role.ETCD),

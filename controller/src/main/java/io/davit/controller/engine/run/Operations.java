@@ -206,14 +206,9 @@ public final class Operations implements AutoCloseable {
                 : store.list(operation.cluster(), Integer.MAX_VALUE).stream()
                         .takeWhile(it -> !it.id().equals(operation.id()))
                         .filter(it ->
-                                changesSomething(it)
+                                it.approval().intent().changesCluster()
                                         && !it.lastAtWork().isBefore(stored.lastAtWork()))
                         .findFirst();
-    }
-
-    /** A snapshot, which may be taken by the clock, is in nobody's way. */
-    private static boolean changesSomething(OperationRecord operation) {
-        return operation.approval().snapshot().isEmpty();
     }
 
     private OperationRecord ended(String id) throws OperationRefusedException {

@@ -48,7 +48,7 @@ final class OwedPause {
     static Plan inherit(Plan plan, ClusterSpec spec, Approval approval, OperationStore store) {
         var wanted = spec.upgrade().pauseAfter().map(Pause::new);
         if (wanted.isEmpty()
-                || approval.restore().isPresent()
+                || approval.restoresSnapshot()
                 || plan.steps().stream().noneMatch(OwedPause::upgrades)) {
             return plan;
         }

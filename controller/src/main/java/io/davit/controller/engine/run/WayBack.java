@@ -39,7 +39,7 @@ public final class WayBack {
     public static String of(OperationRecord operation, List<StepRecord> steps, Held held) {
         var k3s = placings(steps, "k3s");
         var etcd = placings(steps, "etcd");
-        if (operation.approval().restore().isPresent() || k3s.isEmpty() && etcd.isEmpty()) {
+        if (operation.approval().restoresSnapshot() || k3s.isEmpty() && etcd.isEmpty()) {
             return "";
         }
         var saved = steps.stream().filter(it -> it.step().work() instanceof StoreBlob).findFirst();

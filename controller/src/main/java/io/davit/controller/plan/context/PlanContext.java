@@ -127,7 +127,7 @@ public record PlanContext(
 
     /** This plan begins a restore, or no server has come up yet with the data of one. */
     public boolean isRestoring() {
-        return approval.restore().isPresent() || record.restoreIsUnderWay();
+        return approval.restoresSnapshot() || record.restoreIsUnderWay();
     }
 
     /** Davit has cordoned its node, for work that has not come to its end. */

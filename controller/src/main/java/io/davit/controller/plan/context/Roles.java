@@ -1,8 +1,8 @@
 package io.davit.controller.plan.context;
 
 import io.davit.controller.plan.material.ServerCredentials;
-import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.EtcdState;
+import io.davit.controller.plan.step.Intent;
 import java.util.List;
 
 /**
@@ -48,7 +48,7 @@ public record Roles(
     public interface EtcdPlanner extends CredentialedPlanner {
 
         /** The members that begin with the data of a snapshot. */
-        EtcdState.Bootstrapped restored(PlanContext context, Approval.Restore snapshot);
+        EtcdState.Bootstrapped restored(PlanContext context, Intent.Restore snapshot);
 
         /**
          * Drafts their data directories, beside what runs.
@@ -58,7 +58,7 @@ public record Roles(
         List<String> makeData(
                 PlanContext context,
                 EtcdState.Bootstrapped next,
-                Approval.Restore snapshot,
+                Intent.Restore snapshot,
                 PlanBuilder draft);
 
         /**

@@ -22,6 +22,7 @@ import io.davit.controller.plan.step.ControllerWork.Parting;
 import io.davit.controller.plan.step.Deadlines;
 import io.davit.controller.plan.step.Effect;
 import io.davit.controller.plan.step.FirstServer;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.Milestone;
 import io.davit.controller.plan.step.Plan;
 import io.davit.controller.plan.step.Reason;
@@ -458,7 +459,7 @@ public final class Removals {
                                 new RemoveRole(
                                         new Ref.Known(host.id().value()),
                                         approval.keepsData() ? Disposal.KEEP : Disposal.DESTROY,
-                                        approval.takeDown().isPresent(),
+                                        approval.intent() instanceof Intent.TakeDown,
                                         approval.eraseVolumes()
                                                 && Plan.Removal.runsK3s(role.text())),
                                 new Reason(Why.LEFT_SPEC, ""),

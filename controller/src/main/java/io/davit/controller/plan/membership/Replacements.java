@@ -78,7 +78,7 @@ final class Replacements {
         }
         if (old.get().enrolment().retired()
                 && (spec.isNode() || spec.has(Role.ETCD))
-                && input.approval().restore().isEmpty() // nothing else may happen in one
+                && !input.approval().restoresSnapshot() // nothing else may happen in one
                 && !isOnlyServer(input, spec) // somebody has to be up to change what it knows
                 && !rotates(input, spec)) {
             return blocker(
@@ -173,7 +173,7 @@ final class Replacements {
         if (rotates(input, spec)) {
             return "this operation rotates the cluster's credentials";
         }
-        String how = input.approval().restore().isPresent() ? "afterwards apply with" : "add";
+        String how = input.approval().restoresSnapshot() ? "afterwards apply with" : "add";
         return (evicted
                         ? "the next apply rotates the cluster's credentials"
                         : how + " --rotate-credentials")

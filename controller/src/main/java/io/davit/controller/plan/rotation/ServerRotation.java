@@ -20,6 +20,7 @@ import io.davit.controller.plan.step.ControllerWork.RotateServerCredentials;
 import io.davit.controller.plan.step.Deadlines;
 import io.davit.controller.plan.step.EtcdState;
 import io.davit.controller.plan.step.FirstServer;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.Milestone;
 import io.davit.controller.plan.step.Reason;
 import io.davit.controller.plan.step.Reason.Why;
@@ -97,7 +98,7 @@ public final class ServerRotation {
     private boolean needed() {
         boolean asked = context.approval().leastVersions().serverCredentials() > now.version();
         return isBuilt()
-                && !context.approval().certificatesOnly()
+                && !(context.approval().intent() instanceof Intent.RenewCertificates)
                 && (asked || excluded.keySet().stream().anyMatch(id -> !now.isWithout(id)));
     }
 

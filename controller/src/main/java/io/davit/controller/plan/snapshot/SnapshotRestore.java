@@ -13,7 +13,6 @@ import io.davit.controller.plan.context.RunningVersions;
 import io.davit.controller.plan.material.SettledMaterial;
 import io.davit.controller.plan.step.AgentWork;
 import io.davit.controller.plan.step.AgentWork.EnsureService;
-import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Bindings;
 import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.BoundHost;
@@ -23,6 +22,7 @@ import io.davit.controller.plan.step.Deadlines;
 import io.davit.controller.plan.step.Effect;
 import io.davit.controller.plan.step.EtcdState;
 import io.davit.controller.plan.step.EtcdState.Bootstrapped;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.Reason;
 import io.davit.controller.plan.step.Reason.Why;
 import io.davit.controller.plan.step.Step;
@@ -58,7 +58,7 @@ public final class SnapshotRestore {
             Map.of(Role.CONTROL_PLANE, "k3s", Role.ETCD, "etcd", Role.WORKER, "k3s-agent");
 
     private final PlanContext bound;
-    private final Approval.Restore snapshot;
+    private final Intent.Restore snapshot;
     private final Bootstrapped next;
 
     /** Version of k3s that runs, if it gets an older one. */
@@ -68,7 +68,7 @@ public final class SnapshotRestore {
      * @param bound with a machine for each host
      * @param next members that begin with the data
      */
-    public SnapshotRestore(PlanContext bound, Approval.Restore snapshot, Bootstrapped next) {
+    public SnapshotRestore(PlanContext bound, Intent.Restore snapshot, Bootstrapped next) {
         this.bound = bound;
         this.snapshot = snapshot;
         this.next = next;

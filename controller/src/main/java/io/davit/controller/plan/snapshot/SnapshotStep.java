@@ -4,9 +4,9 @@ import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanInput;
 import io.davit.controller.plan.step.AgentWork.StoreBlob;
-import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.Deadlines;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.Reason;
 import io.davit.controller.plan.step.Reason.Why;
 import io.davit.controller.plan.step.Step;
@@ -23,7 +23,7 @@ public final class SnapshotStep {
 
     private SnapshotStep() {}
 
-    public static void plan(PlanInput input, Approval.Snapshot wanted, PlanBuilder draft) {
+    public static void plan(PlanInput input, Intent.Snapshot wanted, PlanBuilder draft) {
         String name = wanted.host();
         var host = input.bindings().host(name).flatMap(input.observed()::host);
         if (host.isEmpty()) {

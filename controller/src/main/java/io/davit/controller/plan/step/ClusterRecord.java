@@ -170,7 +170,7 @@ public record ClusterRecord(
      * to it, also as another kind of node, and a password of before is in it for who was replaced
      * or changed so.
      */
-    public ClusterRecord restored(EtcdState.Bootstrapped members, Approval.Restore snapshot) {
+    public ClusterRecord restored(EtcdState.Bootstrapped members, Intent.Restore snapshot) {
         var next = new TreeMap<>(joined);
         next.keySet().removeIf(ClusterRecord::isOfNode);
         snapshot.joined()

@@ -119,7 +119,7 @@ public sealed interface ControllerWork extends Work {
      * nobody starts with the data of before from then on.
      */
     @Kind("MarkEtcdRestored")
-    record MarkEtcdRestored(EtcdState.Bootstrapped etcd, Approval.Restore snapshot)
+    record MarkEtcdRestored(EtcdState.Bootstrapped etcd, Intent.Restore snapshot)
             implements ControllerWork {
         @Override
         public String what() {

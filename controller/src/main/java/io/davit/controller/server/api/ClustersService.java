@@ -18,6 +18,7 @@ import io.davit.controller.plan.material.CredentialRotation;
 import io.davit.controller.plan.role.Endpoint;
 import io.davit.controller.plan.step.AgentWork.Disposal;
 import io.davit.controller.plan.step.Approval;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.security.access.AccessLevel;
 import io.davit.controller.security.access.Answers;
 import io.davit.controller.security.access.Peer;
@@ -94,10 +95,10 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                             new Request.Apply(
                                     request.getSpecYaml().toByteArray(),
                                     new Approval(
+                                                    new Intent.Apply(),
                                                     request.getAllowDowntime(),
                                                     request.getForceDrain(),
-                                                    names(request.getUnreachableList()),
-                                                    Optional.empty())
+                                                    names(request.getUnreachableList()))
                                             .erasingVolumes(request.getEraseVolumes()),
                                     Set.of(),
                                     CredentialRotation.of(
@@ -135,10 +136,10 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                         new Request.Apply(
                                 request.getSpecYaml().toByteArray(),
                                 new Approval(
+                                                new Intent.Apply(),
                                                 request.getAllowDowntime(),
                                                 request.getForceDrain(),
-                                                names(request.getUnreachableList()),
-                                                Optional.empty())
+                                                names(request.getUnreachableList()))
                                         .erasingVolumes(request.getEraseVolumes()),
                                 Set.copyOf(request.getRemovalsList()),
                                 CredentialRotation.of(

@@ -4,6 +4,7 @@ import io.davit.controller.engine.operation.NextSpec;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.StepRecord;
 import io.davit.controller.engine.run.WayBack;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.security.access.Answers;
 import io.davit.proto.operator.v1.Operation;
 import io.davit.proto.operator.v1.OperationState;
@@ -30,8 +31,14 @@ public final class OperationMessages {
                         .setWayBack(WayBack.of(operation, steps, snapshots))
                         .addAllNextVersions(
                                 operation.next().stream().map(NextSpec::versions).toList());
-        operation.approval().snapshot().ifPresent(it -> message.setSnapshot(it.name()));
-        operation.approval().reboot().ifPresent(it -> message.addAllReboots(it.boots().keySet()));
+        operation
+                .approval()
+                .as(Intent.Snapshot.class)
+                .ifPresent(it -> message.setSnapshot(it.name()));
+        operation
+                .approval()
+                .as(Intent.Reboot.class)
+                .ifPresent(it -> message.addAllReboots(it.boots().keySet()));
         operation.endedAt().ifPresent(ended -> message.setEndedAt(Answers.timestamp(ended)));
         steps.forEach(step -> message.addSteps(step(step)));
         operation.causes().forEach(cause -> message.addCauses(PlanMessages.blocker(cause)));

@@ -11,6 +11,7 @@ import io.davit.controller.engine.operation.StepRecord;
 import io.davit.controller.engine.run.Operations;
 import io.davit.controller.engine.run.Operations.OperationRefusedException;
 import io.davit.controller.engine.run.WayBack;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.security.access.AccessLevel;
 import io.davit.controller.security.access.Answers;
 import io.davit.controller.security.access.Peer;
@@ -152,7 +153,9 @@ public final class OperationsService extends OperationsGrpc.OperationsImplBase {
     private void requireMay(Actor actor, String what, String id) {
         boolean ends =
                 !STOPPING.contains(what)
-                        && store.find(id).flatMap(it -> it.approval().takeDown()).isPresent();
+                        && store.find(id)
+                                .flatMap(it -> it.approval().as(Intent.TakeDown.class))
+                                .isPresent();
         if (ends && !AccessLevel.ADMIN.isThatOf(actor)) {
             throw Answers.refusal(
                     Status.PERMISSION_DENIED,

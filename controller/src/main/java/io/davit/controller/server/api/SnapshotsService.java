@@ -10,7 +10,7 @@ import io.davit.controller.cluster.snapshot.Snapshots;
 import io.davit.controller.model.version.EtcdVersion;
 import io.davit.controller.model.version.K3sVersion;
 import io.davit.controller.model.version.Versions;
-import io.davit.controller.plan.step.Approval;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.security.access.Answers;
 import io.davit.controller.security.access.Peer;
 import io.davit.proto.operator.v1.ChangeResponse;
@@ -92,8 +92,8 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
     private String host(String operation) {
         return operations
                 .find(operation)
-                .flatMap(it -> it.approval().snapshot())
-                .map(Approval.Snapshot::host)
+                .flatMap(it -> it.approval().as(Intent.Snapshot.class))
+                .map(Intent.Snapshot::host)
                 .orElseThrow();
     }
 

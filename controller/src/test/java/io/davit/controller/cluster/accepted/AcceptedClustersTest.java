@@ -248,7 +248,7 @@ class AcceptedClustersTest {
                         "small",
                         1,
                         new Envelope(1, Map.of(), Set.of(), Set.of()),
-                        Approval.toJoin(Set.of("w1")),
+                        Approval.of(false).only(Set.of("w1")),
                         "ann",
                         NOW);
 

@@ -17,6 +17,7 @@ import io.davit.controller.plan.material.CredentialRotation;
 import io.davit.controller.plan.material.ServerCredentials;
 import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.Plan;
 import io.davit.controller.plan.step.Step;
 import io.davit.controller.security.audit.AuditRow;
@@ -226,7 +227,7 @@ class RestoreSnapshotTest {
         var upgrade =
                 new Request.Apply(
                         next.getBytes(StandardCharsets.UTF_8),
-                        new Approval(true, false, Set.of(), Optional.empty()),
+                        new Approval(new Intent.Apply(), true, false, Set.of()),
                         Set.of(),
                         CredentialRotation.NONE,
                         Set.of(),

@@ -10,6 +10,7 @@ import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.fleet.session.StepOutcome;
 import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.security.audit.AuditRow;
 import io.davit.controller.security.audit.AuditTrail;
 import java.nio.file.Files;
@@ -51,7 +52,13 @@ class TakeSnapshotTest {
 
     private Started started() throws InterruptedException {
         String name = ((ClusterLifecycle.Started) ask()).operationId();
-        var wanted = bench.stored.find(name).orElseThrow().approval().snapshot().orElseThrow();
+        var wanted =
+                bench.stored
+                        .find(name)
+                        .orElseThrow()
+                        .approval()
+                        .as(Intent.Snapshot.class)
+                        .orElseThrow();
         return new Started(name, wanted.host());
     }
 

@@ -16,6 +16,7 @@ import io.davit.controller.plan.material.CredentialRotation;
 import io.davit.controller.plan.step.AgentWork.Disposal;
 import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.LocalVolume;
 import io.davit.controller.plan.step.LocalVolume.Fate;
 import io.davit.controller.plan.step.Plan;
@@ -23,7 +24,6 @@ import io.davit.controller.server.api.PlanMessages;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -247,7 +247,7 @@ class VolumesTest {
     void anOfflineHostKeepsItsVolumeEvenWithTheExplicitOption() throws Exception {
         bench.fleet().connected(w2, false);
         var approval =
-                new Approval(true, false, Set.of("w2"), Optional.empty()).erasingVolumes(true);
+                new Approval(new Intent.Apply(), true, false, Set.of("w2")).erasingVolumes(true);
 
         assertThat(plan(ask(WITHOUT_W2, approval)).volumes())
                 .extracting(LocalVolume::name, LocalVolume::fate)

@@ -17,6 +17,7 @@ import io.davit.controller.model.spec.ValidSpec;
 import io.davit.controller.model.version.K3sVersion;
 import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.Plan;
 import io.davit.controller.plan.step.ProbeCall;
 import java.time.Duration;
@@ -158,7 +159,7 @@ final class PreflightTest {
         assertThat(leaving.concerns()).extracting(Blocker::host).containsExactly("w2");
 
         bench.accept(before.withGeneration(4));
-        bench.reboot = Optional.of(new Approval.Reboot(Map.of("w1", "boot-0", "w2", "boot-0")));
+        bench.reboot = Optional.of(new Intent.Reboot(Map.of("w1", "boot-0", "w2", "boot-0")));
         var rebooting = look();
         assertThat(rebooting.blockers()).isEqualTo(leaving.blockers());
         assertThat(rebooting.concerns()).isEqualTo(leaving.concerns());
@@ -199,7 +200,7 @@ final class PreflightTest {
         large.fleet.api().held.put("w17", List.of(new HeldPod("shop/tool", "", 0, 0)));
         var boots = new TreeMap<String, String>();
         IntStream.rangeClosed(1, 40).forEach(i -> boots.put("w" + i, "boot-0"));
-        large.reboot = Optional.of(new Approval.Reboot(boots));
+        large.reboot = Optional.of(new Intent.Reboot(boots));
 
         var oneSlow = new Slow(large, "s1");
         var plan =

@@ -9,8 +9,10 @@ import io.davit.controller.engine.operation.NextSpec;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.StepState;
 import io.davit.controller.engine.ports.ArtifactCatalog;
+import io.davit.controller.engine.ports.ArtifactCatalog.ArtifactException;
 import io.davit.controller.engine.ports.BlobStore;
 import io.davit.controller.engine.ports.ClusterStore;
+import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.fleet.session.Epoch;
 import io.davit.controller.model.observed.ObservedHost;
 import io.davit.controller.model.spec.ValidSpec;
@@ -199,15 +201,15 @@ public final class ExecutorBench {
 
     private Approval approval(boolean allowDowntime) {
         if (bench.restore.isPresent()) {
-            return Approval.toRestore(bench.restore.get());
+            return new Approval(bench.restore.get(), true, false, Set.of());
         }
         if (bench.reboot.isPresent()) {
-            return Approval.toReboot(bench.reboot.get(), allowDowntime, false);
+            return new Approval(bench.reboot.get(), allowDowntime, false, Set.of());
         }
         if (!bench.only.isEmpty()) {
-            return Approval.toJoin(bench.only);
+            return Approval.of(false).only(bench.only);
         }
-        return new Approval(allowDowntime, false, bench.unreachable, bench.takeDown)
+        return new Approval(bench.intent(), allowDowntime, false, bench.unreachable)
                 .with(bench.least);
     }
 

@@ -13,10 +13,10 @@ import io.davit.controller.model.spec.ValidSpec;
 import io.davit.controller.plan.snapshot.SnapshotRestoreTest;
 import io.davit.controller.plan.step.AgentWork;
 import io.davit.controller.plan.step.AgentWork.Disposal;
-import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Catalog.ArtifactFile;
 import io.davit.controller.plan.step.Catalog.PackageSet;
 import io.davit.controller.plan.step.ControllerWork;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.LeastVersions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -127,7 +127,7 @@ class AgentContractTest {
         settles(bench);
 
         String member = bench.spec.cluster().hosts(Role.ETCD).getFirst().name();
-        bench.snapshot = Optional.of(new Approval.Snapshot("daily", member));
+        bench.snapshot = Optional.of(new Intent.Snapshot("daily", member));
         bench.plan().steps().forEach(agent::hold);
         bench.snapshot = Optional.empty();
 
@@ -232,7 +232,7 @@ class AgentContractTest {
         settles(bench);
         var names = bench.spec.cluster().hosts().stream().map(HostSpec::name);
         bench.reboot =
-                Optional.of(new Approval.Reboot(names.collect(toMap(it -> it, _ -> "boot-0"))));
+                Optional.of(new Intent.Reboot(names.collect(toMap(it -> it, _ -> "boot-0"))));
         settles(bench);
         bench.reboot = Optional.empty();
         settles(bench);

@@ -13,9 +13,9 @@ import io.davit.controller.model.spec.ClusterSpec.HostSpec;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.model.spec.ValidSpec;
 import io.davit.controller.plan.step.AgentWork.EnsureBlob;
-import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.EtcdState;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.LeastVersions;
 import io.davit.controller.plan.step.Restored;
 import io.davit.controller.plan.step.Step;
@@ -51,9 +51,9 @@ public class SnapshotRestoreTest {
     }
 
     /** A snapshot of the cluster as it is now, to go back to. */
-    public static Approval.Restore taken(Bench bench) {
+    public static Intent.Restore taken(Bench bench) {
         int times = bench.record.restored().times() + 1;
-        return new Approval.Restore(
+        return new Intent.Restore(
                 "20261123-160501-k7qm",
                 Bench.START,
                 bench.fleet.snapshot(),
@@ -454,7 +454,7 @@ public class SnapshotRestoreTest {
         var asked = bench.restore.orElseThrow();
         bench.restore =
                 Optional.of(
-                        new Approval.Restore(
+                        new Intent.Restore(
                                 asked.name(),
                                 asked.takenAt(),
                                 asked.sha256(),

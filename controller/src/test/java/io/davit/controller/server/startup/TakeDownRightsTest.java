@@ -11,6 +11,7 @@ import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.plan.step.AgentWork;
 import io.davit.controller.plan.step.Approval;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.security.access.AccessLevel;
 import io.davit.controller.security.audit.AuditTrail;
 import io.davit.proto.operator.v1.OperationRequest;
@@ -57,7 +58,11 @@ class TakeDownRightsTest {
                                         "small",
                                         1,
                                         new Envelope(1, Map.of(), Set.of(), Set.of()),
-                                        Approval.toTakeDown(AgentWork.Disposal.DESTROY, Set.of()),
+                                        new Approval(
+                                                new Intent.TakeDown(AgentWork.Disposal.DESTROY),
+                                                true,
+                                                false,
+                                                Set.of()),
                                         "anna",
                                         Instant.now())
                                 .ended(state, List.of(), List.of(), Instant.now()));

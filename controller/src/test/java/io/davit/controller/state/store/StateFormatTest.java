@@ -125,7 +125,7 @@ class StateFormatTest {
         "cluster/example-02, /record/etcd/members/0/dataDirectory, incarnation-" + HOST,
         "pool-member/example-00, /hostId, " + HOST,
         "operation/example-00, /approval/leastVersions/agentToken, 2",
-        "operation/example-00, /approval/onlyHosts/0, only",
+        "operation/example-02, /approval/intent/onlyHosts/0, only",
         "operation/example-00, /approval/unreachableHosts/0, unreachable",
         "agent-upgrade/example-00, /health/key, DOWN",
         "chosen-version/example-00, /k3sVersion, beside",

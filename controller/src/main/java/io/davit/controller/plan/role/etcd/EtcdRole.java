@@ -6,9 +6,9 @@ import io.davit.controller.plan.context.PlanContext;
 import io.davit.controller.plan.context.Roles.EtcdPlanner;
 import io.davit.controller.plan.host.HostWork;
 import io.davit.controller.plan.membership.Removals;
-import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.BoundHost;
 import io.davit.controller.plan.step.EtcdState.Bootstrapped;
+import io.davit.controller.plan.step.Intent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -72,13 +72,13 @@ public final class EtcdRole implements EtcdPlanner {
     }
 
     @Override
-    public Bootstrapped restored(PlanContext context, Approval.Restore snapshot) {
+    public Bootstrapped restored(PlanContext context, Intent.Restore snapshot) {
         return RestoredMembers.of(context, snapshot);
     }
 
     @Override
     public List<String> makeData(
-            PlanContext context, Bootstrapped next, Approval.Restore snapshot, PlanBuilder draft) {
+            PlanContext context, Bootstrapped next, Intent.Restore snapshot, PlanBuilder draft) {
         return RestoredMembers.makeData(context, next, snapshot, draft);
     }
 

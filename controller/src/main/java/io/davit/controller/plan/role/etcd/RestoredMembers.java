@@ -4,12 +4,12 @@ import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanContext;
 import io.davit.controller.plan.step.AgentWork.EnsureBlob;
-import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.BoundHost;
 import io.davit.controller.plan.step.Deadlines;
 import io.davit.controller.plan.step.EtcdState;
 import io.davit.controller.plan.step.EtcdState.Bootstrapped;
 import io.davit.controller.plan.step.EtcdState.Member;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.Reason;
 import io.davit.controller.plan.step.Reason.Why;
 import io.davit.controller.plan.step.Step;
@@ -34,7 +34,7 @@ final class RestoredMembers {
      * All members of the spec. The names follow from what is asked, so that a plan can be repeated;
      * a later restore is another one, and has others.
      */
-    static Bootstrapped of(PlanContext context, Approval.Restore snapshot) {
+    static Bootstrapped of(PlanContext context, Intent.Restore snapshot) {
         String cluster = context.spec().name();
         List<BoundHost> hosts = context.hosts(Role.ETCD);
         String incarnation =
@@ -54,7 +54,7 @@ final class RestoredMembers {
 
     /** Drafts the data directories that are not there yet; the ids of these steps. */
     static List<String> makeData(
-            PlanContext context, Bootstrapped next, Approval.Restore snapshot, PlanBuilder draft) {
+            PlanContext context, Bootstrapped next, Intent.Restore snapshot, PlanBuilder draft) {
         var ids = new ArrayList<String>();
         for (Member member : next.members()) {
             BoundHost host = context.host(member.host());
@@ -83,7 +83,7 @@ final class RestoredMembers {
     }
 
     private static Map<String, String> parameters(
-            PlanContext context, Bootstrapped next, Member member, Approval.Restore snapshot) {
+            PlanContext context, Bootstrapped next, Member member, Intent.Restore snapshot) {
         return Map.of(
                 "data-dir",
                 member.dataDirectory(),

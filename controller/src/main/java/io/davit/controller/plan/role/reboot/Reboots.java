@@ -8,6 +8,7 @@ import io.davit.controller.plan.role.BackendDrain;
 import io.davit.controller.plan.rollout.TurnGate;
 import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.BoundHost;
+import io.davit.controller.plan.step.Intent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -39,7 +40,8 @@ public final class Reboots implements RolePlanner {
         var owed = new ArrayList<HostReboot>();
         var finished = new HashSet<String>();
         var booted = new ArrayList<HostReboot>();
-        for (var boot : context.approval().reboot().orElseThrow().boots().entrySet()) {
+        for (var boot :
+                context.approval().as(Intent.Reboot.class).orElseThrow().boots().entrySet()) {
             var host = Optional.ofNullable(context.hosts().get(boot.getKey()));
             if (host.isEmpty()) {
                 draft.block(unknown(context).at(boot.getKey()));

@@ -10,8 +10,8 @@ import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.model.spec.ClusterSpec.HostSpec;
 import io.davit.controller.model.spec.ValidSpec;
 import io.davit.controller.plan.step.AgentWork;
-import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.Plan;
 import io.davit.controller.plan.step.Step;
 import java.util.List;
@@ -52,7 +52,7 @@ final class RebootsTest {
     private static void ask(Bench bench, List<String> hosts) {
         var boots = new TreeMap<String, String>();
         hosts.forEach(host -> boots.put(host, boot(bench, host)));
-        bench.reboot = Optional.of(new Approval.Reboot(boots));
+        bench.reboot = Optional.of(new Intent.Reboot(boots));
     }
 
     private static Bench asked(ValidSpec spec) {
@@ -181,8 +181,7 @@ final class RebootsTest {
         var bench = built(Specs.ha());
         bench.fleet.connected(bench.id("w2"), false);
         bench.reboot =
-                Optional.of(
-                        new Approval.Reboot(Map.of("w1", boot(bench, "w1"), "w2", "", "w9", "")));
+                Optional.of(new Intent.Reboot(Map.of("w1", boot(bench, "w1"), "w2", "", "w9", "")));
         assertThat(bench.plan().blockers())
                 .extracting(it -> it.host() + ": " + it.cause())
                 .containsExactly(

@@ -1,0 +1,131 @@
+package io.davit.controller.plan.step;
+
+import io.davit.common.HostId;
+import io.davit.common.Kind;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The kind of an operation, with the parameters that the planner needs. It is stored with the
+ * operation, so every planning round has the same goal, also after a controller restart.
+ */
+public sealed interface Intent {
+
+    /** Returns the names of the only hosts that may get steps, or an empty set for all hosts. */
+    default Set<String> onlyHosts() {
+        return Set.of();
+    }
+
+    /** Returns false if the operation only reads, and so does not supersede earlier operations. */
+    default boolean changesCluster() {
+        return true;
+    }
+
+    /** Returns true if the controller starts such operations on its own, and retries them. */
+    default boolean startsAutomatically() {
+        return false;
+    }
+
+    /** Brings the whole cluster to its spec. */
+    @Kind("Apply")
+    record Apply() implements Intent {}
+
+    /** Joins, removes or replaces these workers, and leaves all other hosts unchanged. */
+    @Kind("ChangeWorkers")
+    record ChangeWorkers(Set<String> onlyHosts) implements Intent {
+
+        public ChangeWorkers {
+            onlyHosts = Collections.unmodifiableSortedSet(new TreeSet<>(onlyHosts));
+        }
+
+        @Override
+        public boolean startsAutomatically() {
+            return true;
+        }
+    }
+
+    /** Uninstalls the whole cluster, and keeps or destroys its data. */
+    @Kind("TakeDown")
+    record TakeDown(AgentWork.Disposal data) implements Intent {}
+
+    /** Renews the certificates that expire soon, where no service has to restart. */
+    @Kind("RenewCertificates")
+    record RenewCertificates() implements Intent {
+
+        @Override
+        public boolean startsAutomatically() {
+            return true;
+        }
+    }
+
+    /**
+     * Reboots hosts.
+     *
+     * @param boots each host's current boot ID by host name, so that the host reboots only once;
+     *     the ID is empty if the host is offline
+     */
+    @Kind("Reboot")
+    record Reboot(Map<String, String> boots) implements Intent {
+
+        public Reboot {
+            boots = Collections.unmodifiableSortedMap(new TreeMap<>(boots));
+        }
+    }
+
+    /**
+     * Takes an etcd snapshot.
+     *
+     * @param name the name of the snapshot, which is also the ID of the operation
+     * @param host the name of the etcd member that provides it
+     */
+    @Kind("Snapshot")
+    record Snapshot(String name, String host) implements Intent {
+
+        @Override
+        public boolean changesCluster() {
+            return false;
+        }
+
+        @Override
+        public boolean startsAutomatically() {
+            return true;
+        }
+    }
+
+    /**
+     * Replaces the cluster's data with an etcd snapshot.
+     *
+     * @param name the name of the snapshot
+     * @param sha256 the digest of the snapshot file, in lower-case hex
+     * @param revisions the increase of etcd's revision, to exceed all that clients have seen
+     * @param after the value of {@link ClusterRecord#restored} after the restore
+     * @param joined the value of {@link ClusterRecord#joined} when the snapshot was taken
+     * @param off the offline servers and workers that the operator confirmed as powered off
+     */
+    @Kind("Restore")
+    record Restore(
+            String name,
+            Instant takenAt,
+            String sha256,
+            long sizeBytes,
+            long revisions,
+            Restored after,
+            Map<String, HostId> joined,
+            Set<String> off)
+            implements Intent {
+
+        public Restore {
+            joined = Collections.unmodifiableSortedMap(new TreeMap<>(joined));
+            off = Collections.unmodifiableSortedSet(new TreeSet<>(off));
+        }
+
+        /** Returns whether the cluster has already switched to the snapshot's data. */
+        public boolean isDone(ClusterRecord record) {
+            return record.restored().times() >= after.times();
+        }
+    }
+}
