@@ -15,8 +15,8 @@ import io.davit.controller.cluster.accepted.StoredPoolMembers;
 import io.davit.controller.cluster.change.Chores;
 import io.davit.controller.cluster.change.ClusterLifecycle;
 import io.davit.controller.cluster.change.ClusterVersions;
+import io.davit.controller.cluster.change.DesiredClusters;
 import io.davit.controller.cluster.change.OperationIds;
-import io.davit.controller.cluster.change.WantedClusters;
 import io.davit.controller.cluster.reconcile.PoolJoins;
 import io.davit.controller.cluster.reconcile.SpareMachines;
 import io.davit.controller.cluster.reconcile.WindowWatch;
@@ -127,7 +127,7 @@ record ControllerProcess(
         var operations = new Operations(executor, stored, agents);
         var lifecycle =
                 new ClusterLifecycle(
-                        new WantedClusters(reader, versions, clusters),
+                        new DesiredClusters(reader, versions, clusters),
                         clusters,
                         new Acceptance(changes, records),
                         planner,

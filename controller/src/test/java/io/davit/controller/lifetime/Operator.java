@@ -5,7 +5,9 @@ import io.davit.controller.cluster.change.ClusterLifecycle.Invalid;
 import io.davit.controller.cluster.change.ClusterLifecycle.NothingToDo;
 import io.davit.controller.cluster.change.ClusterLifecycle.Refused;
 import io.davit.controller.cluster.change.ClusterLifecycle.Started;
+import io.davit.controller.cluster.change.RebootHosts;
 import io.davit.controller.cluster.change.Request;
+import io.davit.controller.cluster.change.TakeSnapshot;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.model.spec.Role;
@@ -209,7 +211,7 @@ final class Operator {
                         || file.hosts(Role.CONTROL_PLANE).size() == 1
                         || file.hosts(Role.LOAD_BALANCER).size() == 1;
         Function<String, Request> reboot =
-                digest -> new Request.Reboot(ClusterFile.NAME, hosts, alone, false, digest);
+                digest -> new RebootHosts(ClusterFile.NAME, hosts, alone, false, digest);
         approving("hosts reboot", reboot.apply(""), plan -> reboot.apply(plan.digest()));
     }
 
@@ -228,7 +230,7 @@ final class Operator {
 
     /** A snapshot's name, if one could be taken. */
     Optional<String> snapshot() {
-        if (ask(new Request.TakeSnapshot(ClusterFile.NAME), "snapshot") instanceof Started(var id)
+        if (ask(new TakeSnapshot(ClusterFile.NAME), "snapshot") instanceof Started(var id)
                 && idle().state() == OperationState.DONE) {
             snapshots.add(id);
             return Optional.of(id);

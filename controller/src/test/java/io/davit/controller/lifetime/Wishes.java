@@ -1,6 +1,9 @@
 package io.davit.controller.lifetime;
 
+import io.davit.controller.cluster.change.ApplySpec;
+import io.davit.controller.cluster.change.RemoveHosts;
 import io.davit.controller.cluster.change.Request;
+import io.davit.controller.cluster.change.RestoreSnapshot;
 import io.davit.controller.plan.material.CredentialRotation;
 import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Intent;
@@ -34,7 +37,7 @@ final class Wishes {
     Request apply(String file) {
         String digest = seen;
         seen = "";
-        return new Request.Apply(
+        return new ApplySpec(
                 file.getBytes(StandardCharsets.UTF_8),
                 new Approval(new Intent.Apply(), allowDowntime, false, unreachable),
                 removals,
@@ -45,12 +48,12 @@ final class Wishes {
     }
 
     Request remove(Set<String> members) {
-        return new Request.RemoveHosts(
+        return new RemoveHosts(
                 ClusterFile.NAME, members, allowDowntime, false, false, unreachable, removals);
     }
 
     Request restore(String snapshot, String planDigest) {
-        return new Request.Restore(
+        return new RestoreSnapshot(
                 ClusterFile.NAME, snapshot, replaced, Map.of(), off, Optional.empty(), planDigest);
     }
 

@@ -1,7 +1,6 @@
 package io.davit.controller.cluster.accepted;
 
 import io.davit.common.HostId;
-import io.davit.controller.cluster.change.Request;
 import io.davit.controller.cluster.credentials.ClusterMaterial;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
@@ -35,8 +34,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Accepts what is asked of a cluster, in one transaction for each kind of {@link Request}: what is
- * wanted from now on, the operation that is to bring it about, and the audit row, or nothing of it.
+ * Accepts what is asked of a cluster, in one transaction for each kind of request: what is wanted
+ * from now on, the operation that is to bring it about, and the audit row, or nothing of it.
  *
  * <p>It guarantees that a cluster has at most one operation, and that what was planned is still so.
  */
@@ -429,33 +428,9 @@ public final class Acceptance {
                 });
     }
 
-    /** Accepts that a snapshot is taken. */
-    public Answer takeSnapshot(Actor actor, OperationRecord operation) {
-        return changes.make(
-                new Change(
-                        actor,
-                        "davit.operator.v1.EtcdSnapshots/Take",
-                        "cluster/" + operation.cluster(),
-                        operation.approval().intent().toString()),
-                transaction -> begin(transaction, operation));
-    }
-
-    /** Accepts that hosts boot anew. */
-    public Answer reboot(Actor actor, OperationRecord operation) {
-        return changes.make(
-                new Change(
-                        actor,
-                        "davit.operator.v1.Clusters/RebootHosts",
-                        "cluster/" + operation.cluster(),
-                        operation.approval().intent().toString()),
-                transaction -> begin(transaction, operation));
-    }
-
-    /** Accepts that certificates are made anew. */
-    public Answer renewCertificates(Actor actor, OperationRecord operation) {
-        return changes.make(
-                new Change(actor, "cluster.certificates", "cluster/" + operation.cluster(), ""),
-                transaction -> begin(transaction, operation));
+    /** Accepts an operation that changes neither the spec nor the bindings. */
+    public Answer begin(Change change, OperationRecord operation) {
+        return changes.make(change, transaction -> begin(transaction, operation));
     }
 
     /** Gives an accepted cluster to an operation, unless another one has it. */

@@ -1,5 +1,8 @@
 package io.davit.controller.cluster.change;
 
+import io.davit.controller.plan.step.Blocker;
+import java.util.List;
+
 /** Ends a request before its last step: the answer is known. */
 final class AnsweredException extends Exception {
 
@@ -10,6 +13,10 @@ final class AnsweredException extends Exception {
     AnsweredException(ClusterLifecycle.Answer answer) {
         super(answer.toString(), null, false, false);
         this.answer = answer;
+    }
+
+    static AnsweredException refused(Blocker why) {
+        return new AnsweredException(new ClusterLifecycle.Refused(List.of(why)));
     }
 
     ClusterLifecycle.Answer answer() {

@@ -1,183 +1,84 @@
 package io.davit.controller.cluster.change;
 
-import io.davit.common.HostId;
-import io.davit.controller.model.version.Versions;
-import io.davit.controller.plan.material.CredentialRotation;
-import io.davit.controller.plan.step.AgentWork.Disposal;
+import io.davit.controller.cluster.accepted.Acceptance;
+import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.plan.step.Approval;
-import java.util.Map;
-import java.util.Optional;
+import io.davit.controller.plan.step.Bindings;
+import io.davit.controller.plan.step.Plan;
+import java.util.List;
 import java.util.Set;
 
-/** What somebody asks of a cluster. {@link ClusterLifecycle#run} answers every one of them. */
-public sealed interface Request {
+/**
+ * A request to change a cluster. {@link ClusterLifecycle#run} takes every request through the same
+ * stages; an implementation supplies only the parts that differ.
+ */
+public interface Request {
 
-    /** Ids of the hosts whose removal a person has approved. */
-    Set<String> removals();
+    /** Returns the cluster as this request wants it. */
+    DesiredCluster read(RequestContext context) throws AnsweredException;
 
-    /**
-     * The cluster is to be as this file says.
-     *
-     * @param approval beyond the spec
-     * @param rotation the credentials to rotate
-     * @param replaced names of hosts whose machines are gone for good, and whose places others take
-     * @param planDigest the plan that a person saw; empty accepts today's
-     * @param requestKey a repeated request with the same key starts nothing twice; empty for none
-     */
-    record Apply(
-            byte[] yaml,
-            Approval approval,
-            Set<String> removals,
-            CredentialRotation rotation,
-            Set<String> replaced,
-            String planDigest,
-            String requestKey)
-            implements Request {
-        public Apply {
-            removals = Set.copyOf(removals);
-            replaced = Set.copyOf(replaced);
-        }
+    /** Returns the intent and the accepted risks, which the operation stores. */
+    Approval approval(RequestContext context, DesiredCluster desired)
+            throws AnsweredException, InterruptedException;
+
+    /** Stores the operation, its audit record and any change to the cluster in one transaction. */
+    Acceptance.Answer accept(
+            RequestContext context, DesiredCluster desired, Plan plan, OperationRecord operation);
+
+    /** Returns the key that identifies a repeated request, or an empty string. */
+    default String requestKey() {
+        return "";
     }
 
-    /**
-     * The cluster is to end.
-     *
-     * @param data what becomes of it
-     * @param unreachable names of hosts that may be given up although nobody can reach them
-     */
-    record TakeDown(String cluster, Disposal data, Set<String> unreachable, Set<String> removals)
-            implements Request {
-        public TakeDown {
-            unreachable = Set.copyOf(unreachable);
-            removals = Set.copyOf(removals);
-        }
+    /** Returns the digest of the plan that the operator confirmed, or an empty string. */
+    default String planDigest() {
+        return "";
     }
 
-    /**
-     * Members of pools are to leave, and nothing else is touched; unless one is given up, whose
-     * agent token everybody else has to lose.
-     *
-     * @param hosts by name
-     * @param unreachable those among them that may be given up although nobody can reach them
-     */
-    record RemoveHosts(
-            String cluster,
-            Set<String> hosts,
-            boolean allowDowntime,
-            boolean forceDrain,
-            boolean eraseVolumes,
-            Set<String> unreachable,
-            Set<String> removals)
-            implements Request {
-        public RemoveHosts {
-            hosts = Set.copyOf(hosts);
-            unreachable = Set.copyOf(unreachable);
-            removals = Set.copyOf(removals);
-        }
+    /** Returns the IDs of the hosts whose removal the operator confirmed. */
+    default Set<String> removals() {
+        return Set.of();
     }
 
-    /**
-     * Members of pools that are no workers yet are to be, and nothing else is touched.
-     *
-     * @param hosts by name
-     */
-    record JoinPool(String cluster, Set<String> hosts) implements Request {
-        public JoinPool {
-            hosts = Set.copyOf(hosts);
-        }
-
-        @Override
-        public Set<String> removals() {
-            return Set.of();
-        }
+    /** Returns the names given with --unreachable that the plan must remove. */
+    default Set<String> forceRemovals() {
+        return Set.of();
     }
 
-    /**
-     * A spare machine is to take the place of a worker that stays away, as the cluster's file
-     * allows, and nothing else is touched.
-     *
-     * @param host its name
-     * @param lost the machine that had the place; it is retired
-     * @param address of the spare one
-     */
-    record StepIn(String cluster, String host, HostId lost, String address) implements Request {
-
-        @Override
-        public Set<String> removals() {
-            return Set.of(lost.value());
-        }
+    /** Returns whether the request may run while another operation is paused. */
+    default boolean runsDuringPause() {
+        return false;
     }
 
-    /** Certificates that end soon are to be made anew, as far as no service restarts for it. */
-    record RenewCertificates(String cluster) implements Request {
-
-        @Override
-        public Set<String> removals() {
-            return Set.of();
-        }
+    /** Returns whether a change of version passes through the intermediate minor versions. */
+    default boolean upgradesStepwise() {
+        return true;
     }
 
-    /**
-     * The cluster's data are to be those of a snapshot again.
-     *
-     * @param snapshot its name
-     * @param replaced as for an apply
-     * @param addresses by name, of those among them whose new machines have other ones
-     * @param off names of control-plane hosts that are away and switched off, as a person says
-     * @param versions of k3s and etcd that it gets; empty: those that it has
-     * @param planDigest the plan that a person has approved; empty: none yet
-     */
-    record Restore(
-            String cluster,
-            String snapshot,
-            Set<String> replaced,
-            Map<String, String> addresses,
-            Set<String> off,
-            Optional<Versions> versions,
-            String planDigest)
-            implements Request {
-        public Restore {
-            replaced = Set.copyOf(replaced);
-            addresses = Map.copyOf(addresses);
-            off = Set.copyOf(off);
-        }
-
-        /** They are approved with the plan. */
-        @Override
-        public Set<String> removals() {
-            return Set.of();
-        }
+    /** Returns warnings to show with the plan. */
+    default List<String> warnings(DesiredCluster desired) {
+        return List.of();
     }
 
-    /**
-     * Hosts are to boot anew, and nothing else is touched.
-     *
-     * @param hosts by name; empty: all that say that they need it
-     * @param planDigest the plan that a person has approved; empty: none yet
-     */
-    record Reboot(
-            String cluster,
-            Set<String> hosts,
-            boolean allowDowntime,
-            boolean forceDrain,
-            String planDigest)
-            implements Request {
-        public Reboot {
-            hosts = Set.copyOf(hosts);
-        }
+    /** Refuses a plan that has no blockers but cannot run for a reason specific to this request. */
+    default void check(RequestContext context, DesiredCluster desired, Plan plan)
+            throws AnsweredException, InterruptedException {}
 
-        @Override
-        public Set<String> removals() {
-            return Set.of();
-        }
+    /** Returns whether the request is already fulfilled, so that no operation starts. */
+    default boolean isFulfilled(DesiredCluster desired, Plan plan) {
+        return false;
     }
 
-    /** A snapshot of the cluster's etcd is to be taken. It gets the operation's name. */
-    record TakeSnapshot(String cluster) implements Request {
-
-        @Override
-        public Set<String> removals() {
-            return Set.of();
-        }
+    /** Returns whether the operator has confirmed everything in the plan that needs it. */
+    default boolean confirms(Plan plan) {
+        return plan.removals().stream().allMatch(it -> removals().contains(it.hostId().value()));
     }
+
+    /** Returns the machines that the operation may use. */
+    default Bindings bindings(DesiredCluster desired, Plan plan) {
+        return desired.bindings();
+    }
+
+    /** Runs after the operation has started, or after the request was found to be fulfilled. */
+    default void finish(RequestContext context, DesiredCluster desired) {}
 }

@@ -29,12 +29,12 @@ final class RestorableSnapshot {
     private RestorableSnapshot() {}
 
     /** While a restore is under way nothing runs that could tell which versions its data need. */
-    static List<Blocker> againstOlderVersions(Wanted wanted, Approval approval) {
-        if (!wanted.record().restoreIsUnderWay() || approval.restoresSnapshot()) {
+    static List<Blocker> againstOlderVersions(DesiredCluster desired, Approval approval) {
+        if (!desired.record().restoreIsUnderWay() || approval.restoresSnapshot()) {
             return List.of();
         }
-        var with = wanted.seen().orElseThrow().spec().cluster();
-        var now = wanted.spec().cluster();
+        var with = desired.seen().orElseThrow().spec().cluster();
+        var now = desired.spec().cluster();
         var lines = new ArrayList<String>();
         if (now.k3sVersion().compareTo(with.k3sVersion()) < 0) {
             lines.add("k3s.version: " + with.k3sVersion());
@@ -54,22 +54,23 @@ final class RestorableSnapshot {
     /**
      * @param held the snapshot of this name, if all of it is here
      */
-    static Approval approval(Wanted wanted, Request.Restore request, Optional<Snapshot> held)
+    static Approval approval(
+            DesiredCluster desired, RestoreSnapshot request, Optional<Snapshot> held)
             throws AnsweredException {
-        if (held.isEmpty() || !held.get().cluster().equals(wanted.name())) {
+        if (held.isEmpty() || !held.get().cluster().equals(desired.name())) {
             throw refused(
                     "this controller has no snapshot %s of cluster %s"
-                            .formatted(request.snapshot(), wanted.name()),
+                            .formatted(request.snapshot(), desired.name()),
                     "run `davit etcd snapshots %s` to list the available snapshots"
-                            .formatted(wanted.name()));
+                            .formatted(desired.name()));
         }
         var snapshot = held.get();
-        if (!(wanted.record().etcd() instanceof EtcdState.Bootstrapped)) {
+        if (!(desired.record().etcd() instanceof EtcdState.Bootstrapped)) {
             throw refused(
                     "this cluster's etcd has never been started",
                     "create the cluster first with `davit apply`");
         }
-        var now = wanted.spec().cluster().etcdVersion();
+        var now = desired.spec().cluster().etcdVersion();
         var then = EtcdVersion.parse(snapshot.content().etcdVersion());
         if (then.isPresent() && !now.atLeast(then.get().major(), then.get().minor())) {
             throw refused(
@@ -77,7 +78,7 @@ final class RestorableSnapshot {
                             .formatted(then.get(), now),
                     WITH_VERSIONS);
         }
-        var k3s = wanted.spec().cluster().k3sVersion();
+        var k3s = desired.spec().cluster().k3sVersion();
         if (K3sVersion.parse(snapshot.origin().k3sVersion())
                 .filter(it -> !k3s.atLeast(it.major(), it.minor()))
                 .isPresent()) {
@@ -86,7 +87,7 @@ final class RestorableSnapshot {
                             .formatted(snapshot.origin().k3sVersion(), k3s),
                     WITH_VERSIONS);
         }
-        var restored = wanted.record().restored();
+        var restored = desired.record().restored();
         long revision = snapshot.content().revision();
         long revisions = Math.max(REVISIONS, restored.revision() + REVISIONS - revision);
         var intent =
@@ -106,7 +107,6 @@ final class RestorableSnapshot {
     }
 
     private static AnsweredException refused(String cause, String remedy) {
-        return new AnsweredException(
-                new ClusterLifecycle.Refused(List.of(Blocker.of(cause, remedy))));
+        return AnsweredException.refused(Blocker.of(cause, remedy));
     }
 }

@@ -3,7 +3,7 @@ package io.davit.controller.cluster.reconcile;
 import io.davit.controller.cluster.accepted.AcceptedClusters;
 import io.davit.controller.cluster.accepted.StoredOperations;
 import io.davit.controller.cluster.change.ClusterLifecycle;
-import io.davit.controller.cluster.change.Request;
+import io.davit.controller.cluster.change.RenewCertificates;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.security.audit.Actor;
@@ -75,7 +75,7 @@ public final class CertificateUpkeep implements AutoCloseable {
     }
 
     private void renew(String cluster) throws InterruptedException {
-        if (lifecycle.run(Actor.controller(), new Request.RenewCertificates(cluster))
+        if (lifecycle.run(Actor.controller(), new RenewCertificates(cluster))
                 instanceof ClusterLifecycle.Started(var operation)) {
             LOG.info(
                     "certificates of cluster {} expire soon; operation {} renews them",

@@ -3,7 +3,7 @@ package io.davit.controller.cluster.reconcile;
 import io.davit.controller.cluster.accepted.AcceptedClusters;
 import io.davit.controller.cluster.accepted.StoredPoolMembers;
 import io.davit.controller.cluster.change.ClusterLifecycle;
-import io.davit.controller.cluster.change.Request;
+import io.davit.controller.cluster.change.JoinPool;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationStore;
 import io.davit.controller.engine.ports.Timer;
@@ -185,7 +185,7 @@ public final class PoolJoins implements AutoCloseable {
             throws InterruptedException {
         var joining = new HashMap<>(ready);
         while (!joining.isEmpty()) {
-            var request = new Request.JoinPool(cluster, joining.keySet());
+            var request = new JoinPool(cluster, joining.keySet());
             switch (lifecycle.run(Actor.controller(), request)) {
                 case ClusterLifecycle.Started(var operation) -> {
                     LOG.info("operation {} adds pool members: {}", operation, joining.keySet());

@@ -2,7 +2,7 @@ package io.davit.controller.cluster.reconcile;
 
 import io.davit.controller.cluster.accepted.AcceptedClusters;
 import io.davit.controller.cluster.change.ClusterLifecycle;
-import io.davit.controller.cluster.change.Request;
+import io.davit.controller.cluster.change.TakeSnapshot;
 import io.davit.controller.cluster.snapshot.Snapshots;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.plan.step.EtcdState;
@@ -95,7 +95,7 @@ public final class SnapshotSchedule implements AutoCloseable {
     }
 
     private void take(String cluster) throws InterruptedException {
-        switch (lifecycle.run(Actor.controller(), new Request.TakeSnapshot(cluster))) {
+        switch (lifecycle.run(Actor.controller(), new TakeSnapshot(cluster))) {
             case ClusterLifecycle.Started(var operation) ->
                     LOG.info("operation {} is taking a snapshot of cluster {}", operation, cluster);
             case ClusterLifecycle.Refused(var why) ->

@@ -4,8 +4,8 @@ import io.davit.common.HostId;
 import io.davit.controller.cluster.accepted.AcceptedClusters;
 import io.davit.controller.cluster.accepted.StandIn;
 import io.davit.controller.cluster.accepted.StoredOperations;
+import io.davit.controller.cluster.change.AssignSpare;
 import io.davit.controller.cluster.change.ClusterLifecycle;
-import io.davit.controller.cluster.change.Request;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.engine.ports.Timer;
@@ -207,7 +207,7 @@ public final class SpareMachines implements AutoCloseable {
         for (ObservedHost spare :
                 spares.of(asked(hosts, spares), cluster, lost.id()).stream().limit(MOST).toList()) {
             var request =
-                    new Request.StepIn(
+                    new AssignSpare(
                             cluster.spec().cluster().name(),
                             lost.host().name(),
                             lost.id(),

@@ -7,8 +7,12 @@ import io.davit.common.Nearest;
 import io.davit.common.Pem;
 import io.davit.controller.cluster.accepted.AcceptedClusters;
 import io.davit.controller.cluster.accepted.StoredPoolMembers;
+import io.davit.controller.cluster.change.ApplySpec;
 import io.davit.controller.cluster.change.ClusterLifecycle;
+import io.davit.controller.cluster.change.RebootHosts;
+import io.davit.controller.cluster.change.RemoveHosts;
 import io.davit.controller.cluster.change.Request;
+import io.davit.controller.cluster.change.TakeDownCluster;
 import io.davit.controller.cluster.credentials.ClientCertificates;
 import io.davit.controller.cluster.credentials.Kubeconfig;
 import io.davit.controller.cluster.credentials.KubernetesUser;
@@ -92,7 +96,7 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                 observer,
                 () -> {
                     var wanted =
-                            new Request.Apply(
+                            new ApplySpec(
                                     request.getSpecYaml().toByteArray(),
                                     new Approval(
                                                     new Intent.Apply(),
@@ -133,7 +137,7 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                 observer,
                 request.getFileName(),
                 () ->
-                        new Request.Apply(
+                        new ApplySpec(
                                 request.getSpecYaml().toByteArray(),
                                 new Approval(
                                                 new Intent.Apply(),
@@ -162,7 +166,7 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                                 "cannot remove the cluster: specify whether to keep or destroy its"
                                         + " data");
                     }
-                    return new Request.TakeDown(
+                    return new TakeDownCluster(
                             require(request.getCluster()).spec().cluster().name(),
                             request.getKeepData() ? Disposal.KEEP : Disposal.DESTROY,
                             names(request.getUnreachableList()),
@@ -177,7 +181,7 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                 "",
                 () -> {
                     var hosts = names(request.getHostsList());
-                    return new Request.RemoveHosts(
+                    return new RemoveHosts(
                             clusterOf(hosts),
                             hosts,
                             request.getAllowDowntime(),
@@ -194,7 +198,7 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                 observer,
                 "",
                 () ->
-                        new Request.Reboot(
+                        new RebootHosts(
                                 require(request.getCluster()).spec().cluster().name(),
                                 names(request.getHostsList()),
                                 request.getAllowDowntime(),

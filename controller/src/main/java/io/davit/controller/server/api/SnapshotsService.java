@@ -4,7 +4,8 @@ import io.davit.common.Names;
 import io.davit.controller.cluster.accepted.AcceptedClusters;
 import io.davit.controller.cluster.accepted.StoredOperations;
 import io.davit.controller.cluster.change.ClusterLifecycle;
-import io.davit.controller.cluster.change.Request;
+import io.davit.controller.cluster.change.RestoreSnapshot;
+import io.davit.controller.cluster.change.TakeSnapshot;
 import io.davit.controller.cluster.snapshot.Safekeeping;
 import io.davit.controller.cluster.snapshot.Snapshots;
 import io.davit.controller.model.version.EtcdVersion;
@@ -70,7 +71,7 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
                                         .formatted(Names.printable(cluster)));
                     }
                     var answer = TakeSnapshotResponse.newBuilder();
-                    var taking = new Request.TakeSnapshot(cluster);
+                    var taking = new TakeSnapshot(cluster);
                     switch (InterruptibleCalls.uninterrupted(() -> lifecycle.run(actor, taking))) {
                         case ClusterLifecycle.Started(var operation) ->
                                 answer.setOperationId(operation).setHost(host(operation));
@@ -149,7 +150,7 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
                 observer,
                 () -> {
                     var restore =
-                            new Request.Restore(
+                            new RestoreSnapshot(
                                     clusterOf(request.getName()),
                                     request.getName(),
                                     names(

@@ -16,8 +16,8 @@ import io.davit.controller.cluster.agentupgrade.UpgradeFleet;
 import io.davit.controller.cluster.agentupgrade.UpgradeRecord;
 import io.davit.controller.cluster.change.ClusterLifecycle;
 import io.davit.controller.cluster.change.ClusterVersions;
+import io.davit.controller.cluster.change.DesiredClusters;
 import io.davit.controller.cluster.change.OperationIds;
-import io.davit.controller.cluster.change.WantedClusters;
 import io.davit.controller.cluster.credentials.ClientCertificates;
 import io.davit.controller.cluster.credentials.ClusterMaterial;
 import io.davit.controller.cluster.credentials.ClusterSecrets;
@@ -39,6 +39,7 @@ import io.davit.controller.engine.observe.LivePlanner;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.engine.ports.Timer;
+import io.davit.controller.engine.ports.Timer.Moment;
 import io.davit.controller.engine.preflight.Preflight;
 import io.davit.controller.engine.run.Executor;
 import io.davit.controller.engine.run.Operations;
@@ -435,7 +436,7 @@ public final class EngineWiring {
                         base.clock(),
                         base.restored().isPresent());
         return new ClusterLifecycle(
-                new WantedClusters(new SpecReader(K3S_KEYS), versions, stored.clusters()),
+                new DesiredClusters(new SpecReader(K3S_KEYS), versions, stored.clusters()),
                 stored.clusters(),
                 new Acceptance(base.changes(), base.records()),
                 execution.planner(),

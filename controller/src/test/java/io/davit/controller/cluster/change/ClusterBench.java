@@ -154,7 +154,7 @@ public final class ClusterBench implements AutoCloseable {
         members = new StoredPoolMembers(changes, records);
         lifecycle =
                 new ClusterLifecycle(
-                        new WantedClusters(reader, versions, clusters),
+                        new DesiredClusters(reader, versions, clusters),
                         clusters,
                         new Acceptance(changes, records),
                         planner,
@@ -255,8 +255,8 @@ public final class ClusterBench implements AutoCloseable {
                 clock.timer());
     }
 
-    private static Request.Apply request(String yaml, String digest) {
-        return new Request.Apply(
+    private static ApplySpec request(String yaml, String digest) {
+        return new ApplySpec(
                 yaml.getBytes(StandardCharsets.UTF_8),
                 Approval.of(false),
                 Set.of(),

@@ -46,9 +46,8 @@ class ClusterLifecycleTest {
         bench.close();
     }
 
-    private static Request.Apply apply(
-            String yaml, Set<String> removals, String digest, String key) {
-        return new Request.Apply(
+    private static ApplySpec apply(String yaml, Set<String> removals, String digest, String key) {
+        return new ApplySpec(
                 yaml.getBytes(StandardCharsets.UTF_8),
                 Approval.of(false),
                 removals,
@@ -58,7 +57,7 @@ class ClusterLifecycleTest {
                 key);
     }
 
-    private static Request.Apply apply(String yaml) {
+    private static ApplySpec apply(String yaml) {
         return apply(yaml, Set.of(), "", "");
     }
 
@@ -76,7 +75,7 @@ class ClusterLifecycleTest {
     void rotatingTheAgentTokenRestartsK3sButNotEtcd() throws Exception {
         bringUp();
         var request =
-                new Request.Apply(
+                new ApplySpec(
                         Specs.SMALL.getBytes(StandardCharsets.UTF_8),
                         Approval.of(true),
                         Set.of(),
@@ -134,7 +133,7 @@ class ClusterLifecycleTest {
         var started =
                 (Started)
                         ask(
-                                new Request.Apply(
+                                new ApplySpec(
                                         next.yaml(),
                                         Approval.of(true),
                                         Set.of(),
@@ -178,7 +177,7 @@ class ClusterLifecycleTest {
                     assertThat(why.cause()).isEqualTo("operation " + paused + " is paused by ann");
                     assertThat(why.remedy()).startsWith("davit operations resume " + paused);
                 });
-        assertThat(ask(new Request.TakeSnapshot("small"))).isInstanceOf(Started.class);
+        assertThat(ask(new TakeSnapshot("small"))).isInstanceOf(Started.class);
         bench.idle();
 
         bench.resume(paused);
@@ -250,7 +249,7 @@ class ClusterLifecycleTest {
         bringUp();
         var first = bench.stored.list("small", 1).getFirst();
         bench.stored.save(first.running(first.envelope())); // and no thread ends it
-        assertThat(((Refused) ask(new Request.TakeSnapshot("small"))).why())
+        assertThat(((Refused) ask(new TakeSnapshot("small"))).why())
                 .singleElement()
                 .satisfies(it -> assertThat(it.cause()).contains(first.id()));
     }
@@ -299,7 +298,7 @@ class ClusterLifecycleTest {
 
     private Answer upgrade(String planDigest) throws InterruptedException {
         return ask(
-                new Request.Apply(
+                new ApplySpec(
                         Specs.SMALL.getBytes(StandardCharsets.UTF_8),
                         Approval.of(true),
                         Set.of(),
@@ -328,7 +327,7 @@ class ClusterLifecycleTest {
     }
 
     private Answer reboot(String digest) throws InterruptedException {
-        return ask(new Request.Reboot("small", Set.of(), true, false, digest));
+        return ask(new RebootHosts("small", Set.of(), true, false, digest));
     }
 
     @Test
@@ -360,11 +359,10 @@ class ClusterLifecycleTest {
     void aClusterEndsWhenAPersonHasNamedAllItsHosts() throws Exception {
         bringUp();
         var asks =
-                (AsksFirst)
-                        ask(new Request.TakeDown("small", Disposal.DESTROY, Set.of(), Set.of()));
+                (AsksFirst) ask(new TakeDownCluster("small", Disposal.DESTROY, Set.of(), Set.of()));
         assertThat(asks.plan().removals()).hasSize(6);
 
-        var approved = new Request.TakeDown("small", Disposal.DESTROY, Set.of(), ids(asks.plan()));
+        var approved = new TakeDownCluster("small", Disposal.DESTROY, Set.of(), ids(asks.plan()));
         assertThat(ask(approved)).isInstanceOf(Started.class);
         bench.idle();
         assertThat(bench.clusters.find("small")).isEmpty();

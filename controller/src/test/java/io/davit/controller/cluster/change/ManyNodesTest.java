@@ -41,7 +41,7 @@ class ManyNodesTest {
 
     private Answer reboot() throws InterruptedException {
         return bench.lifecycle.run(
-                ClusterBench.ANN, new Request.Reboot("small", Set.of("w2"), false, false, ""));
+                ClusterBench.ANN, new RebootHosts("small", Set.of("w2"), false, false, ""));
     }
 
     @Test

@@ -68,12 +68,12 @@ class ReplacementTest {
         return bench.clusters.load("small").bindings().host(name).orElseThrow();
     }
 
-    private static Request.Apply replace(Set<String> names, Set<String> removals) {
+    private static ApplySpec replace(Set<String> names, Set<String> removals) {
         return replace(Specs.SMALL, names, removals);
     }
 
-    private static Request.Apply replace(String spec, Set<String> names, Set<String> removals) {
-        return new Request.Apply(
+    private static ApplySpec replace(String spec, Set<String> names, Set<String> removals) {
+        return new ApplySpec(
                 spec.getBytes(StandardCharsets.UTF_8),
                 Approval.of(false),
                 removals,
@@ -227,7 +227,7 @@ class ReplacementTest {
                 .satisfies(it -> assertThat(it.remedy()).endsWith("apply with --replace " + name));
 
         var request =
-                new Request.Apply(
+                new ApplySpec(
                         moved.getBytes(StandardCharsets.UTF_8),
                         Approval.of(true), // servers restart where etcd is elsewhere
                         ids(lost),

@@ -49,8 +49,7 @@ class RestoreSnapshotTest {
         bench.fleet().write("as in the snapshot");
         snapshot =
                 ((ClusterLifecycle.Started)
-                                bench.lifecycle.run(
-                                        ClusterBench.ANN, new Request.TakeSnapshot("small")))
+                                bench.lifecycle.run(ClusterBench.ANN, new TakeSnapshot("small")))
                         .operationId();
         bench.idle();
         bench.fleet().write("written later");
@@ -71,7 +70,7 @@ class RestoreSnapshotTest {
             throws InterruptedException {
         return bench.lifecycle.run(
                 ClusterBench.ANN,
-                new Request.Restore(
+                new RestoreSnapshot(
                         "small",
                         name,
                         Set.of(replaced),
@@ -179,7 +178,7 @@ class RestoreSnapshotTest {
         ask(snapshot, seen().digest());
         bench.idle();
 
-        assertThat(bench.lifecycle.run(ClusterBench.ANN, new Request.TakeSnapshot("small")))
+        assertThat(bench.lifecycle.run(ClusterBench.ANN, new TakeSnapshot("small")))
                 .asString()
                 .contains("a restore is in progress");
     }
@@ -225,7 +224,7 @@ class RestoreSnapshotTest {
         var then = ValidSpec.versions(bench.clusters.load("small").spec().cluster());
         String next = Specs.SMALL.replace("v1.34.1", "v1.35.0");
         var upgrade =
-                new Request.Apply(
+                new ApplySpec(
                         next.getBytes(StandardCharsets.UTF_8),
                         new Approval(new Intent.Apply(), true, false, Set.of()),
                         Set.of(),

@@ -51,7 +51,7 @@ class StepwiseUpgradeTest {
     private ClusterLifecycle.Answer apply(String yaml) throws InterruptedException {
         return bench.lifecycle.run(
                 ClusterBench.ANN,
-                new Request.Apply(
+                new ApplySpec(
                         yaml.getBytes(StandardCharsets.UTF_8),
                         Approval.of(true),
                         Set.of(),
@@ -151,7 +151,7 @@ class StepwiseUpgradeTest {
         String snapshot = ended(file("v1.29.3+k3s1\n    server: {default-runtime: crun}")).id();
         Function<String, Request> back =
                 digest ->
-                        new Request.Restore(
+                        new RestoreSnapshot(
                                 "small", snapshot, Set.of(), Map.of(), Set.of(), then, digest);
 
         var asked = (AsksFirst) bench.lifecycle.run(ClusterBench.ANN, back.apply(""));

@@ -44,7 +44,7 @@ class TakeSnapshotTest {
     }
 
     private ClusterLifecycle.Answer ask() throws InterruptedException {
-        return bench.lifecycle.run(ClusterBench.ANN, new Request.TakeSnapshot("small"));
+        return bench.lifecycle.run(ClusterBench.ANN, new TakeSnapshot("small"));
     }
 
     /** A snapshot that is being taken. */

@@ -69,7 +69,7 @@ class TurnSettingsTest {
                         + "  pools: [{name: web, role: worker, max: 4}]\n  upgrade: {"
                         + settings
                         + "}\n";
-        return new Request.Apply(
+        return new ApplySpec(
                 yaml.getBytes(StandardCharsets.UTF_8),
                 Approval.of(true),
                 Set.of(),
@@ -99,7 +99,7 @@ class TurnSettingsTest {
 
     private OperationRecord goBack(String snapshot, Versions to) throws InterruptedException {
         return approved(digest ->
-                new Request.Restore(
+                new RestoreSnapshot(
                         "small", snapshot, Set.of(), Map.of(), Set.of(), Optional.of(to), digest));
     }
 
@@ -146,7 +146,7 @@ class TurnSettingsTest {
         assertThat(upgraded()).isEmpty();
         assertThat(bench.fleet().applied()).anyMatch(it -> it.contains("w2/worker/fetch.k3s"));
         assertThat(bench.snapshots.last("small")).as("it would be a day old").isEmpty();
-        assertThat(ask(new Request.TakeSnapshot("small"))).isInstanceOf(Started.class);
+        assertThat(ask(new TakeSnapshot("small"))).isInstanceOf(Started.class);
         bench.idle();
         assertThat(afterDays(1)).isEqualTo(OperationState.DONE);
         assertThat(upgraded()).containsExactly("s1", "w1", "w2");
@@ -223,7 +223,7 @@ class TurnSettingsTest {
                 .asString()
                 .contains("shop/alone");
         assertThat(upgrade("drain: {onBlocked: skip}").state()).isEqualTo(OperationState.DONE);
-        assertThat(ask(new Request.Reboot("small", Set.of("w1"), false, false, "")))
+        assertThat(ask(new RebootHosts("small", Set.of("w1"), false, false, "")))
                 .isInstanceOf(Refused.class)
                 .asString()
                 .contains("shop/alone");
@@ -250,7 +250,7 @@ class TurnSettingsTest {
 
         var reboot =
                 approved(digest ->
-                        new Request.Reboot("small", Set.of("w1", "w2"), false, false, digest));
+                        new RebootHosts("small", Set.of("w1", "w2"), false, false, digest));
 
         assertThat(reboot.state()).isEqualTo(OperationState.PAUSED);
         assertThat(bench.stored.steps(operation))
@@ -306,7 +306,7 @@ class TurnSettingsTest {
     @Test
     void aLaterPlanStillNamesTheSnapshotThatLeadsBack() throws Exception {
         String snapshot = upgrade("pauseAfter: canary").id();
-        assertThat(ask(new Request.TakeSnapshot("small"))).isInstanceOf(Started.class);
+        assertThat(ask(new TakeSnapshot("small"))).isInstanceOf(Started.class);
         bench.idle();
 
         assertThat(resumed()).isEqualTo(OperationState.DONE);
@@ -320,12 +320,12 @@ class TurnSettingsTest {
         var before = ValidSpec.versions(bench.clusters.load("small").spec().cluster());
         String older = upgrade("").id();
         var after = ValidSpec.versions(bench.clusters.load("small").spec().cluster());
-        String newer = ended(ask(new Request.TakeSnapshot("small"))).id();
+        String newer = ended(ask(new TakeSnapshot("small"))).id();
         goBack(older, before);
 
         assertThat(
                         ask(
-                                new Request.Restore(
+                                new RestoreSnapshot(
                                         "small",
                                         newer,
                                         Set.of(),
@@ -417,7 +417,7 @@ class TurnSettingsTest {
 
     @Test
     void theSnapshotFromBeforeAnotherEtcdIsOfTheOneThatWasReplaced() throws Exception {
-        String name = ended(ask(new Request.TakeSnapshot("small"))).id();
+        String name = ended(ask(new TakeSnapshot("small"))).id();
         var ran =
                 EtcdVersion.parse(bench.snapshots.find(name).orElseThrow().content().etcdVersion());
 

@@ -64,7 +64,7 @@ class UpgradeSafeguardsTest {
     private ClusterLifecycle.Answer ask(String yaml, String digest) throws InterruptedException {
         return bench.lifecycle.run(
                 ClusterBench.ANN,
-                new Request.Apply(
+                new ApplySpec(
                         yaml.getBytes(StandardCharsets.UTF_8),
                         Approval.of(true),
                         Set.of(),
@@ -257,8 +257,7 @@ class UpgradeSafeguardsTest {
                 ((AsksFirst)
                                 bench.lifecycle.run(
                                         ClusterBench.ANN,
-                                        new Request.Reboot(
-                                                "small", Set.of("w1"), false, false, "")))
+                                        new RebootHosts("small", Set.of("w1"), false, false, "")))
                         .plan();
 
         assertThat(plan.warnings()).asString().contains("shop/alone", "shop/db-0");
@@ -309,7 +308,7 @@ class UpgradeSafeguardsTest {
         assertThat(
                         bench.lifecycle.run(
                                 ClusterBench.ANN,
-                                new Request.Restore(
+                                new RestoreSnapshot(
                                         "small",
                                         operation,
                                         Set.of(),

@@ -73,7 +73,7 @@ class VolumesTest {
             throws InterruptedException {
         return bench.lifecycle.run(
                 ClusterBench.ANN,
-                new Request.Apply(
+                new ApplySpec(
                         yaml.getBytes(StandardCharsets.UTF_8),
                         approval,
                         removals,
@@ -114,11 +114,10 @@ class VolumesTest {
                 plan(
                         bench.lifecycle.run(
                                 ClusterBench.ANN,
-                                new Request.TakeDown("small", data, Set.of(), Set.of())));
+                                new TakeDownCluster("small", data, Set.of(), Set.of())));
         finish(
                 bench.lifecycle.run(
-                        ClusterBench.ANN,
-                        new Request.TakeDown("small", data, Set.of(), ids(plan))));
+                        ClusterBench.ANN, new TakeDownCluster("small", data, Set.of(), ids(plan))));
         return plan;
     }
 

@@ -9,7 +9,7 @@ import io.davit.controller.cluster.accepted.StoredPoolMembers;
 import io.davit.controller.cluster.change.Chores;
 import io.davit.controller.cluster.change.ClusterBench;
 import io.davit.controller.cluster.change.ClusterLifecycle;
-import io.davit.controller.cluster.change.Request;
+import io.davit.controller.cluster.change.RemoveHosts;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.fleet.enroll.HostBinding;
@@ -249,8 +249,7 @@ class PoolJoinsTest {
         bench.idle();
         var id = id(goes);
         var request =
-                new Request.RemoveHosts(
-                        "small", Set.of(goes), false, false, false, Set.of(), Set.of());
+                new RemoveHosts("small", Set.of(goes), false, false, false, Set.of(), Set.of());
         var asks = bench.lifecycle.run(ClusterBench.ANN, request);
         assertThat(asks).isInstanceOf(ClusterLifecycle.AsksFirst.class);
         assertThat(((ClusterLifecycle.AsksFirst) asks).plan().removals())
@@ -258,7 +257,7 @@ class PoolJoinsTest {
                 .satisfies(removal -> assertThat(removal.host()).isEqualTo(goes));
 
         var approved =
-                new Request.RemoveHosts(
+                new RemoveHosts(
                         "small", Set.of(goes), false, false, false, Set.of(), Set.of(id.value()));
         assertThat(bench.lifecycle.run(ClusterBench.ANN, approved))
                 .isInstanceOf(ClusterLifecycle.Started.class);

@@ -9,7 +9,7 @@ import io.davit.controller.cluster.change.ClusterLifecycle.Invalid;
 import io.davit.controller.cluster.change.ClusterLifecycle.NothingToDo;
 import io.davit.controller.cluster.change.ClusterLifecycle.Refused;
 import io.davit.controller.cluster.change.ClusterLifecycle.Started;
-import io.davit.controller.cluster.change.Request;
+import io.davit.controller.cluster.change.TakeSnapshot;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.fleet.health.EventLog;
@@ -309,7 +309,7 @@ class SpareMachinesTest {
         bench.apply(SPEC);
         bench.idle();
         bench.clock.advance(Duration.ofSeconds(1));
-        bench.lifecycle.run(Actor.controller(), new Request.TakeSnapshot("small"));
+        bench.lifecycle.run(Actor.controller(), new TakeSnapshot("small"));
         bench.idle();
         bench.fleet().powerOff(lost);
         assertThat(after(LONG)).isEmpty();

@@ -25,57 +25,35 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Reads what a request wants a cluster to be: its file, held to what is accepted of this cluster
- * and of all others; else the accepted one.
- */
-public final class WantedClusters {
+/** Reads the spec that a request wants, and verifies it against all accepted clusters. */
+public final class DesiredClusters {
 
     private final SpecReader reader;
     private final ClusterVersions versions;
     private final AcceptedClusters clusters;
 
-    public WantedClusters(SpecReader reader, ClusterVersions versions, AcceptedClusters clusters) {
+    public DesiredClusters(SpecReader reader, ClusterVersions versions, AcceptedClusters clusters) {
         this.reader = reader;
         this.versions = versions;
         this.clusters = clusters;
     }
 
     /**
-     * @throws AnsweredException when the file has problems; all are told at once
-     */
-    Wanted read(Actor actor, Request request) throws AnsweredException {
-        return switch (request) {
-            case Request.Apply apply ->
-                    read(actor, apply.yaml(), apply.replaced()).replacing(apply.replaced());
-            case Request.StepIn stepIn -> read(actor, stepIn).replacing(Set.of(stepIn.host()));
-            case Request.RemoveHosts remove ->
-                    Wanted.asAccepted(clusters.load(remove.cluster()).leaving(remove.hosts()));
-            case Request.Restore restore -> read(actor, restore).replacing(restore.replaced());
-            case Request.TakeDown(var cluster, _, _, _) -> asAccepted(cluster);
-            case Request.JoinPool(var cluster, _) -> asAccepted(cluster);
-            case Request.Reboot(var cluster, _, _, _, _) -> asAccepted(cluster);
-            case Request.TakeSnapshot(var cluster) -> asAccepted(cluster);
-            case Request.RenewCertificates(var cluster) -> asAccepted(cluster);
-        };
-    }
-
-    /**
-     * The same on its way: where one step does not lead to the versions of its file, the first of
-     * several, and then the others. The file has to be right with each of them.
+     * Splits an upgrade that skips minor versions into one spec for each version.
      *
-     * @param running what its hosts run now
-     * @throws AnsweredException when the file has problems with a version between
+     * @param running the versions that the hosts run now
+     * @throws AnsweredException if the spec is invalid for an intermediate version
      */
-    Wanted onItsWay(Actor actor, Wanted wanted, RunningVersions running)
+    DesiredCluster withIntermediateVersions(
+            Actor actor, DesiredCluster desired, RunningVersions running)
             throws AnsweredException, InterruptedException {
-        var path = versions.path(running, ValidSpec.versions(wanted.spec().cluster()));
+        var path = versions.path(running, ValidSpec.versions(desired.spec().cluster()));
         if (path.size() == 1) {
-            return wanted;
+            return desired;
         }
-        var yaml = wanted.yaml().getBytes(StandardCharsets.UTF_8);
+        var yaml = desired.yaml().getBytes(StandardCharsets.UTF_8);
         var file = versions.read(reader, actor, yaml);
-        var members = PoolMembers.of(wanted.spec().cluster());
+        var members = PoolMembers.of(desired.spec().cluster());
         var specs = new ArrayList<ClusterSpec>();
         var files = new ArrayList<NextSpec>();
         for (Versions step : path) {
@@ -92,7 +70,8 @@ public final class WantedClusters {
             }
             var spec = read.spec().get().withMembers(members).cluster();
             if (!ValidSpec.versions(spec).equals(step)) {
-                return wanted; // it does not stand there as it is read; the rules say what is first
+                return desired; // the text could not be edited; the upgrade rules name the next
+                // version
             }
             var before = specs.isEmpty() ? spec : specs.getLast();
             specs.add(spec);
@@ -101,61 +80,54 @@ public final class WantedClusters {
                             step.textBeside(ValidSpec.versions(before)),
                             new String(text, StandardCharsets.UTF_8)));
         }
-        return wanted.through(
+        return desired.through(
                 new ValidSpec(
                         specs.getFirst(),
-                        wanted.spec().generation(),
+                        desired.spec().generation(),
                         specs.subList(1, specs.size())),
                 files.getFirst().yaml(),
                 files.subList(1, files.size()));
     }
 
-    /** The accepted file with other versions and addresses; as accepted, where it has them. */
-    private Wanted read(Actor actor, Request.Restore restore) throws AnsweredException {
+    /** Returns the accepted spec with the versions and addresses that a restore sets. */
+    DesiredCluster read(Actor actor, RestoreSnapshot restore) throws AnsweredException {
         var accepted = clusters.load(restore.cluster());
         var now = ValidSpec.versions(accepted.spec().cluster());
-        var wanted = restore.versions().orElse(now);
-        if (now.equals(wanted) && restore.addresses().isEmpty()) {
-            return Wanted.asAccepted(accepted);
+        var desired = restore.versions().orElse(now);
+        if (now.equals(desired) && restore.addresses().isEmpty()) {
+            return DesiredCluster.asAccepted(accepted);
         }
-        byte[] yaml = withVersions(actor, acceptedText(restore.cluster()), wanted);
+        byte[] yaml = withVersions(actor, acceptedText(restore.cluster()), desired);
         var next = read(actor, withAddresses(actor, yaml, restore.addresses()), restore.replaced());
-        if (!ValidSpec.versions(next.spec().cluster()).equals(wanted)) {
-            throw new AnsweredException(
-                    new ClusterLifecycle.Refused(
-                            List.of(
-                                    Blocker.of(
-                                            "the last applied spec does not state the K3s and etcd"
-                                                    + " versions",
-                                            "add k3s.version and etcd.version to the spec and"
-                                                    + " apply, then restore"))));
+        if (!ValidSpec.versions(next.spec().cluster()).equals(desired)) {
+            throw AnsweredException.refused(
+                    Blocker.of(
+                            "the last applied spec does not state the K3s and etcd versions",
+                            "add k3s.version and etcd.version to the spec and"
+                                    + " apply, then restore"));
         }
         return next;
     }
 
-    private Wanted asAccepted(String cluster) {
-        return Wanted.asAccepted(clusters.load(cluster));
-    }
-
-    /** The accepted file, with the spare machine's address. */
-    private Wanted read(Actor actor, Request.StepIn stepIn) throws AnsweredException {
+    /** Returns the accepted spec with the spare machine's address. */
+    DesiredCluster read(Actor actor, AssignSpare spare) throws AnsweredException {
         return read(
                 actor,
                 withAddresses(
                         actor,
-                        acceptedText(stepIn.cluster()),
-                        Map.of(stepIn.host(), stepIn.address())),
-                Set.of(stepIn.host()));
+                        acceptedText(spare.cluster()),
+                        Map.of(spare.host(), spare.address())),
+                Set.of(spare.host()));
     }
 
     /**
-     * The text with these versions. Where it has keys that they do not know, the last accepted one
-     * that had them, and the same hosts.
+     * Sets the versions in a spec. If they do not support one of its keys, returns the last
+     * accepted spec with these versions and the same hosts.
      */
-    private byte[] withVersions(Actor actor, byte[] yaml, Versions wanted)
+    private byte[] withVersions(Actor actor, byte[] yaml, Versions desired)
             throws AnsweredException {
-        var read = sound(actor, yaml);
-        byte[] changed = SpecText.withVersions(yaml, read, wanted);
+        var read = readValid(actor, yaml);
+        byte[] changed = SpecText.withVersions(yaml, read, desired);
         if (versions.read(reader, actor, changed).spec().isPresent()) {
             return changed;
         }
@@ -166,7 +138,8 @@ public final class WantedClusters {
                     .spec()
                     .map(ValidSpec::cluster)
                     .filter(it ->
-                            ValidSpec.versions(it).equals(wanted) && it.hosts().equals(now.hosts()))
+                            ValidSpec.versions(it).equals(desired)
+                                    && it.hosts().equals(now.hosts()))
                     .isPresent()) {
                 return earlier;
             }
@@ -178,12 +151,12 @@ public final class WantedClusters {
         return clusters.specYaml(cluster).orElseThrow().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The text with other addresses of hosts; a name that it lacks, the plan tells. */
+    /** Sets host addresses in a spec. The planner reports unknown host names. */
     private byte[] withAddresses(Actor actor, byte[] given, Map<String, String> addresses)
             throws AnsweredException {
         byte[] yaml = given;
-        var read = sound(actor, yaml);
-        // from the end, so that the places of the others stay
+        var read = readValid(actor, yaml);
+        // Edit from the end, so that the offsets of earlier hosts stay valid.
         for (var host : read.spec().orElseThrow().cluster().hosts().reversed()) {
             String address = addresses.get(host.name());
             if (address != null) {
@@ -193,7 +166,7 @@ public final class WantedClusters {
         return yaml;
     }
 
-    private ReadSpec sound(Actor actor, byte[] yaml) throws AnsweredException {
+    private ReadSpec readValid(Actor actor, byte[] yaml) throws AnsweredException {
         var read = versions.read(reader, actor, yaml);
         if (read.spec().isEmpty()) {
             throw invalid(read.problems());
@@ -201,8 +174,9 @@ public final class WantedClusters {
         return read;
     }
 
-    private Wanted read(Actor actor, byte[] yaml, Set<String> replaced) throws AnsweredException {
-        var given = sound(actor, yaml);
+    /** Reads a spec file and compares it with the accepted spec. Reports all problems together. */
+    DesiredCluster read(Actor actor, byte[] yaml, Set<String> replaced) throws AnsweredException {
+        var given = readValid(actor, yaml);
         String name = given.spec().orElseThrow().cluster().name();
         Optional<AcceptedCluster> accepted = clusters.find(name);
         var file =
@@ -225,7 +199,7 @@ public final class WantedClusters {
             throw invalid(shared);
         }
         if (accepted.isEmpty()) {
-            return new Wanted(
+            return new DesiredCluster(
                     spec,
                     Bindings.none(),
                     ClusterRecord.fresh(spec.cluster().name(), 1),
@@ -245,7 +219,7 @@ public final class WantedClusters {
         }
         long generation =
                 accepted.get().spec().generation() + (comparison.changes().isEmpty() ? 0 : 1);
-        return new Wanted(
+        return new DesiredCluster(
                 spec.withMembers(members).withGeneration(generation),
                 accepted.get().bindings(),
                 accepted.get().record().withGeneration(generation),

@@ -16,16 +16,16 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * A cluster as it is to be, on the machines that it has.
+ * The desired spec of a cluster, with its current machines and record.
  *
- * @param changes beside the accepted spec
- * @param notes on versions that the spec left out
- * @param yaml the file to accept; empty: the accepted one
- * @param standIns machines that a person's file does not name yet
- * @param seen the accepted cluster that this was compared with; empty: there is none yet
- * @param next the files that follow it, where one step does not lead to the versions of the first
+ * @param changes the differences from the accepted spec
+ * @param notes on the versions that were chosen because the spec omits them
+ * @param yaml the file to accept, or empty to keep the accepted one
+ * @param standIns the assigned spare machines that the operator's file does not contain yet
+ * @param seen the accepted cluster that this was compared with, or empty for a new cluster
+ * @param next the specs that follow in an upgrade across several minor versions
  */
-record Wanted(
+record DesiredCluster(
         ValidSpec spec,
         Bindings bindings,
         ClusterRecord record,
@@ -36,7 +36,7 @@ record Wanted(
         Optional<AcceptedCluster> seen,
         List<NextSpec> next) {
 
-    /** What a maintainer may write; machines have been let in by an admin. */
+    /** The fields that a maintainer may change. An admin has already approved each machine. */
     private static final Pattern HARMLESS =
             Pattern.compile(
                     String.join(
@@ -47,9 +47,9 @@ record Wanted(
                             "(etcd\\.snapshots|spares|network|endpoint)\\..*",
                             "upgrade\\.(?!checks\\[CronJob ).*"));
 
-    /** An accepted cluster as it stands. */
-    static Wanted asAccepted(AcceptedCluster cluster) {
-        return new Wanted(
+    /** Returns an accepted cluster unchanged. */
+    static DesiredCluster asAccepted(AcceptedCluster cluster) {
+        return new DesiredCluster(
                 cluster.spec(),
                 cluster.bindings(),
                 cluster.record(),
@@ -61,12 +61,13 @@ record Wanted(
                 List.of());
     }
 
-    /** The same through several files. */
-    Wanted through(ValidSpec first, String firstYaml, List<NextSpec> then) {
-        return new Wanted(first, bindings, record, changes, notes, firstYaml, standIns, seen, then);
+    /** Returns a copy that applies several specs in sequence. */
+    DesiredCluster through(ValidSpec first, String firstYaml, List<NextSpec> then) {
+        return new DesiredCluster(
+                first, bindings, record, changes, notes, firstYaml, standIns, seen, then);
     }
 
-    /** It runs, and is to get a version that it may not reach in one step. */
+    /** Returns whether a running cluster gets another minor version. */
     boolean isOtherMinorVersion() {
         return seen.filter(it -> it.record().firstServer() instanceof FirstServer.Started)
                 .map(it -> ValidSpec.versions(it.spec().cluster()))
@@ -74,10 +75,10 @@ record Wanted(
                 .isPresent();
     }
 
-    /** The same where these hosts' machines are gone, and others take their places. */
-    Wanted replacing(Set<String> names) {
+    /** Returns a copy in which other machines replace these hosts' machines. */
+    DesiredCluster replacing(Set<String> names) {
         var others = bindings.replacing(names);
-        return new Wanted(
+        return new DesiredCluster(
                 spec,
                 others,
                 record.replacing(others.replacedHosts(), spec.cluster()),
@@ -98,9 +99,9 @@ record Wanted(
     }
 
     /**
-     * The fields, new or changed, that can give whoever writes them more than a cluster: with keys
-     * of k3s, a mirror of images, settings of etcd or somebody's CronJob one is root on its hosts.
-     * A field that nobody has thought of is among them.
+     * Returns the new or changed fields that only an admin may set. K3s keys, registry mirrors,
+     * etcd settings and CronJob checks can grant root access to the hosts. Any field that is not
+     * listed as harmless counts.
      */
     List<String> fieldsForAdmins() {
         var fields = seen.isEmpty() ? SpecComparison.fields(spec.cluster()) : changes;
