@@ -137,7 +137,7 @@ class BundleTest {
             assertThatThrownBy(() -> taken(cut)).as("cut at %d", length).isNotNull();
         }
         isRefused(Arrays.copyOf(tar, tar.length - 1), "truncated");
-        isRefused(Arrays.copyOf(tar, tar.length + 1), "behind the end");
+        isRefused(Arrays.copyOf(tar, tar.length + 1), "unexpected data after its end");
     }
 
     @Test

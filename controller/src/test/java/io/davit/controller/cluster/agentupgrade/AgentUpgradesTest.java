@@ -364,7 +364,7 @@ class AgentUpgradesTest {
         fleet.condition = degraded();
         assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.FAILED);
         assertThat(replaced()).containsExactly("w1");
-        assertThat(causes().getFirst()).contains("cluster c is degraded").contains("readyz");
+        assertThat(causes().getFirst()).contains("cluster c is now degraded").contains("readyz");
     }
 
     @Test

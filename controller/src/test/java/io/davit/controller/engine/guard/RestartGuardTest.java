@@ -68,8 +68,8 @@ class RestartGuardTest {
         assertThat(forbids("e1", "etcd", true))
                 .contains(
                         new StepOutcome.Blocked(
-                                "etcd would lose its quorum: 1 of 3 voters would serve, 2 are"
-                                        + " needed",
+                                "etcd would lose its quorum: 1 of 3 voting members would be"
+                                        + " available, but quorum needs 2",
                                 "bring the other etcd members back online first"));
     }
 
@@ -82,8 +82,8 @@ class RestartGuardTest {
         assertThat(forbidsLeaving("e3"))
                 .contains(
                         new StepOutcome.Blocked(
-                                "etcd would lose its quorum: 1 of 2 voters would serve, 2 are"
-                                        + " needed",
+                                "etcd would lose its quorum: 1 of 2 voting members would be"
+                                        + " available, but quorum needs 2",
                                 "bring the other etcd members back online first"));
         answers.clear();
         assertThat(forbidsLeaving("e3")).containsInstanceOf(StepOutcome.Retry.class);

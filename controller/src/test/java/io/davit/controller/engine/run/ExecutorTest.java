@@ -325,8 +325,8 @@ class ExecutorTest {
                     assertThat(cause.step()).isEqualTo("e1/etcd/service.etcd");
                     assertThat(cause.cause())
                             .isEqualTo(
-                                    "etcd would lose its quorum: 1 of 3 voters would serve, 2 are"
-                                            + " needed");
+                                    "etcd would lose its quorum: 1 of 3 voting members would be"
+                                            + " available, but quorum needs 2");
                 });
         assertThat(bench.starts("e1", "etcd", "etcd")).isEqualTo(1);
 

@@ -181,7 +181,10 @@ class ChangesTest {
 
         String note = store.read("audit-cut/last").orElseThrow().content();
         overwrite("audit-cut/last", note.replace("1000", "1001"));
-        assertThat(problem()).contains("the record of the pruned audit rows was modified");
+        assertThat(problem())
+                .contains(
+                        "the record of the pruned audit rows was modified, so the audit log cannot"
+                                + " be verified");
         remove("audit-cut/last");
         assertThat(problem()).contains("audit row 1 is missing");
     }

@@ -107,7 +107,10 @@ final class PackageAndActionTest {
                     .anyMatch(argv -> argv.contains("Dir::Cache::pkgcache="));
 
             var refused = harness.one(install(""));
-            assertThat(refused.getFailed().getWhy()).startsWith("cannot verify install haproxy");
+            assertThat(refused.getFailed().getWhy())
+                    .startsWith(
+                            "cannot install haproxy: the step ran, but its change is not in"
+                                    + " effect");
             assertThat(harness.host.systemd().calls())
                     .containsExactly("mask haproxy", "unmask haproxy");
             assertThat(harness.host.transientUnits().ran().getLast())
