@@ -167,7 +167,9 @@ final class LoadBalancerTest {
 
         assertThat(inventory().getObstaclesList())
                 .singleElement()
-                .satisfies(it -> assertThat(it.getWhy()).contains("would change haproxy.service"));
+                .satisfies(it ->
+                        assertThat(it.getWhy())
+                                .contains("would change the configuration of haproxy.service"));
     }
 
     @Test

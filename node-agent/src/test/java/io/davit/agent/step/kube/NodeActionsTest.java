@@ -492,7 +492,7 @@ class NodeActionsTest {
         server.owned("hangs");
         server.ending("default/hangs");
         assertThat(drain(false).getBlocked().getWhy())
-                .contains("default/hangs: they are terminating");
+                .contains("(default/hangs): they are terminating");
         assertThat(drain(true).getChanged().getWhat())
                 .contains("because their grace period is over");
     }
