@@ -64,11 +64,12 @@ final class ApplyPhases {
             awaitSystemWorkloads(cluster);
             removeServersFromLoadBalancers(cluster);
             cluster = convertServersToWorkers(cluster);
-            drainLeavingNodes(cluster);
+            var removals = startRemovals(cluster);
+            drainLeavingNodes(removals);
             removeEtcdMembers(cluster);
-            uninstallRemovedRoles(cluster);
+            uninstallRemovedRoles(removals);
             revokeOldCredentials(cluster, rotation);
-            releaseForceRemovedHosts(cluster);
+            releaseForceRemovedHosts(removals);
             pauseBeforeNextVersion(cluster);
         }
         checkDiskSpace(current);
@@ -83,11 +84,12 @@ final class ApplyPhases {
         if (cluster.complete()) {
             checkConnectivity(cluster);
             K3sUpgradeRules.checkJoining(cluster, plan);
-            deleteReplacedNodes(cluster);
+            var removals = startRemovals(cluster);
+            deleteReplacedNodes(removals);
             roles.workers().plan(cluster, plan);
-            drainLeavingNodes(cluster);
-            uninstallRemovedRoles(cluster);
-            releaseForceRemovedHosts(cluster);
+            drainLeavingNodes(removals);
+            uninstallRemovedRoles(removals);
+            releaseForceRemovedHosts(removals);
         }
         checkDiskSpace(cluster);
     }
@@ -183,14 +185,14 @@ final class ApplyPhases {
     }
 
     private void reconcileServers(PlanContext cluster) {
-        deleteReplacedNodes(cluster);
+        deleteReplacedNodes(startRemovals(cluster));
         roles.controlPlane().plan(cluster, plan);
         UpgradePause.afterServers(cluster, plan);
     }
 
     /** Deletes the Node object of a replaced machine before K3s starts on the new machine. */
-    private void deleteReplacedNodes(PlanContext cluster) {
-        new Removals(cluster, plan).forgetReplaced();
+    private void deleteReplacedNodes(Removals removals) {
+        removals.forgetReplaced();
     }
 
     /** If every server is still a worker, converts them first: a worker needs a server to join. */
@@ -220,24 +222,29 @@ final class ApplyPhases {
         return new Conversions(roles, plan).toWorkers(cluster);
     }
 
-    private void drainLeavingNodes(PlanContext cluster) {
-        new Removals(cluster, plan).empty();
+    /** Phases share the result, because it spreads their Node actions over the servers in turn. */
+    private Removals startRemovals(PlanContext cluster) {
+        return new Removals(cluster, plan);
+    }
+
+    private void drainLeavingNodes(Removals removals) {
+        removals.empty();
     }
 
     private void removeEtcdMembers(PlanContext cluster) {
         roles.etcd().leave(cluster, plan);
     }
 
-    private void uninstallRemovedRoles(PlanContext cluster) {
-        new Removals(cluster, plan).remove();
+    private void uninstallRemovedRoles(Removals removals) {
+        removals.remove();
     }
 
     private void revokeOldCredentials(PlanContext cluster, ServerRotation rotation) {
         rotation.end(cluster, plan, roles);
     }
 
-    private void releaseForceRemovedHosts(PlanContext cluster) {
-        new Removals(cluster, plan).forgetGivenUp();
+    private void releaseForceRemovedHosts(Removals removals) {
+        removals.forgetGivenUp();
     }
 
     private void pauseBeforeNextVersion(PlanContext cluster) {
