@@ -64,7 +64,10 @@ final class Remedies {
         var replace = find(why, "apply with --replace (\\S+)");
         var giveUp = find(why, "--unreachable (\\w+)");
         var members =
-                find(why, "remove the role etcd from (.+) and apply, then add the role again");
+                find(
+                        why,
+                        "remove the role etcd from (?!this host)(.+) and apply, then add the role"
+                                + " again");
         var version = find(why, "(?:set|with) (k3s|etcd)\\.version: (v?\\d+\\.\\d+)");
         if (find(why, "--allow-downtime").isPresent()) {
             wishes.allowDowntime = true;
@@ -127,10 +130,10 @@ final class Remedies {
             first = Optional.of(accepted());
         } else if (find(
                         why,
-                        "^apply again|^check `davit status`|^check `journalctl|^fix the cause, then"
-                                + " apply again|^check whether another program|^review the new"
-                                + " plan|^run the command again|^wait for it with `davit operations"
-                                + " watch|^run `davit agents upgrade`")
+                        "^apply again|^check `davit status`|^read `davit logs|fix the cause and"
+                            + " apply again|^fix the cause, then apply again|^check whether another"
+                            + " program|^review the new plan|^run the command again|^wait for it"
+                            + " with `davit operations watch|^run `davit agents upgrade`")
                 .isEmpty()) {
             throw new AssertionError("nobody knows what to do about " + why);
         }
