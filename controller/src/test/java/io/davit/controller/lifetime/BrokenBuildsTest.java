@@ -3,7 +3,7 @@ package io.davit.controller.lifetime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.common.HostId;
-import io.davit.controller.fleet.health.ProbeDetails;
+import io.davit.common.ProbeDetails;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.Command;
 import io.davit.controller.fleet.session.HostAwayException;

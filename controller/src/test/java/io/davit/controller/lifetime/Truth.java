@@ -1,8 +1,8 @@
 package io.davit.controller.lifetime;
 
 import io.davit.common.HostId;
+import io.davit.common.NodeState;
 import io.davit.controller.lifetime.ClusterFile.Host;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.model.spec.Role;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.davit.controller.simulate;
 
 import io.davit.common.Digests;
-import io.davit.controller.fleet.health.ProbeDetails.LocalPath;
+import io.davit.common.ProbeDetails.LocalPath;
 import io.davit.controller.fleet.session.ArtifactGate;
 import io.davit.controller.fleet.session.BlobUploads;
 import io.davit.controller.fleet.session.CertificateSigner;

@@ -2,9 +2,9 @@ package io.davit.controller.simulate;
 
 import io.davit.common.ConfigYaml;
 import io.davit.common.Digests;
-import io.davit.controller.fleet.health.ProbeDetails;
-import io.davit.controller.fleet.health.ProbeDetails.EtcdMember;
-import io.davit.controller.fleet.health.ProbeDetails.ListedMember;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.EtcdMember;
+import io.davit.common.ProbeDetails.ListedMember;
 import io.davit.controller.fleet.session.StepOutcome;
 import io.davit.controller.model.version.EtcdVersion;
 import io.davit.controller.plan.step.AgentWork.RunAction;

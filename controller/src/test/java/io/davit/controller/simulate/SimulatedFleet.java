@@ -2,7 +2,8 @@ package io.davit.controller.simulate;
 
 import io.davit.common.Digests;
 import io.davit.common.HostId;
-import io.davit.controller.fleet.health.ProbeDetails.LocalPath;
+import io.davit.common.NodeState;
+import io.davit.common.ProbeDetails.LocalPath;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.ArtifactGate;
 import io.davit.controller.fleet.session.Batch;
@@ -16,7 +17,6 @@ import io.davit.controller.fleet.session.HostAwayException;
 import io.davit.controller.fleet.session.ProbeReading;
 import io.davit.controller.fleet.session.StepOutcome;
 import io.davit.controller.model.observed.HostFacts;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.model.observed.ObservedHost;
 import io.davit.controller.model.observed.RoleInventory;
 import io.davit.controller.model.observed.RoleInventory.Obstacle;

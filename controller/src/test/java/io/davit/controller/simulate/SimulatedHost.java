@@ -1,8 +1,8 @@
 package io.davit.controller.simulate;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails.LocalPath;
 import io.davit.common.RestartInputs;
-import io.davit.controller.fleet.health.ProbeDetails.LocalPath;
 import io.davit.controller.model.observed.AgentFeature;
 import io.davit.controller.model.observed.HostFacts;
 import io.davit.controller.model.observed.Observation;

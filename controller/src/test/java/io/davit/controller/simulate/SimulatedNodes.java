@@ -2,8 +2,8 @@ package io.davit.controller.simulate;
 
 import io.davit.common.HostId;
 import io.davit.common.LabelsAndTaints;
+import io.davit.common.NodeState;
 import io.davit.controller.fleet.session.StepOutcome;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.plan.step.AgentWork.RunAction;
 import java.util.Collection;
 import java.util.Comparator;

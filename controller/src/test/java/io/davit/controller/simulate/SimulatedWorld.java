@@ -1,8 +1,8 @@
 package io.davit.controller.simulate;
 
 import io.davit.common.ConfigYaml;
-import io.davit.controller.fleet.health.ProbeDetails;
-import io.davit.controller.fleet.health.ProbeDetails.VirtualIp;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.VirtualIp;
 import io.davit.controller.fleet.session.ProbeReading;
 import io.davit.controller.fleet.session.StepOutcome;
 import io.davit.controller.model.observed.RoleInventory.BackendState;

@@ -2,6 +2,7 @@ package io.davit.agent.health;
 
 import static io.davit.agent.health.ProbeToWire.text;
 
+import io.davit.common.ProbeDetails;
 import io.davit.proto.agent.v1.HeldPods;
 import io.davit.proto.agent.v1.PackagedCharts;
 import io.davit.proto.agent.v1.RequestedApis;

@@ -1,5 +1,6 @@
 package io.davit.agent.health;
 
+import io.davit.common.ProbeDetails;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

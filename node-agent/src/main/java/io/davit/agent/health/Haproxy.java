@@ -1,6 +1,7 @@
 package io.davit.agent.health;
 
 import io.davit.agent.profile.Action;
+import io.davit.common.ProbeDetails;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -63,9 +64,11 @@ public final class Haproxy {
             return status.equals("UP") && check.startsWith("L7OK");
         }
 
-        /** It gets connections, also on its way down ("UP 1/2"). */
-        boolean inService() {
-            return status.startsWith("UP");
+        /**
+         * Returns the reported state. A server that is going down ("UP 1/2") still counts as up.
+         */
+        ProbeDetails.Server details() {
+            return new ProbeDetails.Server(name, status.startsWith("UP"), status, check);
         }
     }
 

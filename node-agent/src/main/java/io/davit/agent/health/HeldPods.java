@@ -1,8 +1,9 @@
 package io.davit.agent.health;
 
-import io.davit.agent.health.ProbeDetails.HeldPod;
 import io.davit.agent.system.KubeNode;
 import io.davit.agent.system.KubePod;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.HeldPod;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,6 +8,7 @@ import io.davit.agent.system.KubeNode;
 import io.davit.agent.system.Printable;
 import io.davit.common.ConfigYaml;
 import io.davit.common.Digests;
+import io.davit.common.ProbeDetails;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -129,16 +130,16 @@ final class K3sProbes {
         return node(new Probe.Node("own-node", true), setting(configFile, "node-name"), deadline);
     }
 
-    static ProbeDetails.NodeCondition ready(JsonNode node) {
+    static ProbeDetails.NodeReady ready(JsonNode node) {
         for (JsonNode condition : node.path("status").path("conditions")) {
             if (condition.path("type").asString("").equals("Ready")) {
-                return new ProbeDetails.NodeCondition(
+                return new ProbeDetails.NodeReady(
                         condition.path("status").asString("Unknown"),
                         condition.path("reason").asString(""),
                         condition.path("message").asString(""));
             }
         }
-        return new ProbeDetails.NodeCondition(
+        return new ProbeDetails.NodeReady(
                 "Unknown", "", "the node has not reported its status yet");
     }
 

@@ -1,11 +1,12 @@
 package io.davit.agent.health;
 
-import io.davit.agent.health.ProbeDetails.LocalPath;
-import io.davit.agent.health.ProbeDetails.LocalPath.Kind;
 import io.davit.agent.profile.UserData;
 import io.davit.agent.system.FileView;
 import io.davit.agent.system.HostClock;
 import io.davit.agent.system.HostFiles;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.LocalPath;
+import io.davit.common.ProbeDetails.LocalPath.Kind;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;

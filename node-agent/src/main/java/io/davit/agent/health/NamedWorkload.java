@@ -1,6 +1,7 @@
 package io.davit.agent.health;
 
 import io.davit.agent.system.KubeApi;
+import io.davit.common.ProbeDetails;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;

@@ -2,6 +2,8 @@ package io.davit.agent.health;
 
 import io.davit.agent.system.KubeNode;
 import io.davit.common.LabelsAndTaints;
+import io.davit.common.NodeState;
+import io.davit.common.ProbeDetails;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +26,7 @@ final class NodeLists {
     /** Returns one page. The controller requests page after page until it has all nodes. */
     static ProbeDetails page(ApiReader api, String page)
             throws ProbeFailedException, IOException, InterruptedException {
-        var nodes = new ArrayList<ProbeDetails.NodeState>();
+        var nodes = new ArrayList<NodeState>();
         String next = api.page(PATH, List.of(), PAGE_SIZE, page, node -> nodes.add(state(node)));
         return new ProbeDetails.NodeStates(nodes, next);
     }
@@ -32,7 +34,7 @@ final class NodeLists {
     /** Returns all nodes or fails: an older controller treats an unlisted node as absent. */
     static ProbeDetails all(ApiReader api)
             throws ProbeFailedException, IOException, InterruptedException {
-        var nodes = new ArrayList<ProbeDetails.NodeState>();
+        var nodes = new ArrayList<NodeState>();
         if (!visitFirst(api, node -> nodes.add(state(node)))) {
             throw new ProbeFailedException(
                     "the cluster has more than %d nodes, the limit of one reply; upgrade the Davit controller"
@@ -47,7 +49,7 @@ final class NodeLists {
      */
     static ProbeDetails conditions(ApiReader api)
             throws ProbeFailedException, IOException, InterruptedException {
-        var ready = new TreeMap<String, ProbeDetails.NodeCondition>();
+        var ready = new TreeMap<String, ProbeDetails.NodeReady>();
         visitFirst(api, node -> ready.put(name(node), K3sProbes.ready(node)));
         return new ProbeDetails.NodeConditions(ready);
     }
@@ -69,9 +71,9 @@ final class NodeLists {
         return node.path("metadata").path("name").asString("");
     }
 
-    private static ProbeDetails.NodeState state(JsonNode node) {
+    private static NodeState state(JsonNode node) {
         var owned = KubeNode.owned(node);
-        return new ProbeDetails.NodeState(
+        return new NodeState(
                 name(node),
                 node.path("metadata").path("uid").asString(""),
                 node.path("spec").path("unschedulable").asBoolean(false),

@@ -1,6 +1,7 @@
 package io.davit.agent.health;
 
-import io.davit.agent.health.ProbeDetails.PackagedChart;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.PackagedChart;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.davit.agent.health;
 
+import io.davit.common.ProbeDetails;
+
 /** A probe's answer is no. The message is the reason in one line. */
 final class ProbeFailedException extends Exception {
     private static final long serialVersionUID = 1L;

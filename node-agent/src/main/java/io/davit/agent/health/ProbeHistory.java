@@ -1,5 +1,6 @@
 package io.davit.agent.health;
 
+import io.davit.common.ProbeDetails;
 import io.davit.proto.agent.v1.ProbeState;
 import io.davit.proto.agent.v1.WatchedProbe;
 import java.time.Duration;
@@ -81,6 +82,12 @@ final class ProbeHistory {
     }
 
     Notable notable() {
-        return new Notable(state, details.notable());
+        // The database size changes all the time, so it waits for the next regular report.
+        return new Notable(
+                state,
+                details instanceof ProbeDetails.EtcdNumbers it
+                        ? new ProbeDetails.EtcdNumbers(
+                                it.hasLeader(), it.isLeader(), it.isLearner(), 0, 0, 0)
+                        : details);
     }
 }

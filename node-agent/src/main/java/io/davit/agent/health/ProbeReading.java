@@ -1,5 +1,7 @@
 package io.davit.agent.health;
 
+import io.davit.common.ProbeDetails;
+
 /**
  * One reading of a probe.
  *

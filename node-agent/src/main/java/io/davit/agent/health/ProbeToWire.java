@@ -1,6 +1,8 @@
 package io.davit.agent.health;
 
 import io.davit.agent.system.Printable;
+import io.davit.common.NodeState;
+import io.davit.common.ProbeDetails;
 import io.davit.proto.agent.v1.Backend;
 import io.davit.proto.agent.v1.BackendServer;
 import io.davit.proto.agent.v1.EtcdMember;
@@ -10,7 +12,6 @@ import io.davit.proto.agent.v1.LogLines;
 import io.davit.proto.agent.v1.Node;
 import io.davit.proto.agent.v1.NodeCondition;
 import io.davit.proto.agent.v1.NodeConditions;
-import io.davit.proto.agent.v1.NodeState;
 import io.davit.proto.agent.v1.NodeStates;
 import io.davit.proto.agent.v1.VirtualIp;
 import io.davit.proto.agent.v1.Workload;
@@ -96,40 +97,39 @@ public final class ProbeToWire {
     }
 
     private static EtcdMember member(ProbeDetails.EtcdMember member) {
-        var status = member.status();
         var message =
                 EtcdMember.newBuilder()
-                        .setMemberId(text(status.memberId()))
-                        .setLeaderId(text(status.leaderId()))
-                        .setIsLearner(status.learner())
-                        .setRaftIndex(status.raftIndex())
-                        .setDbSizeBytes(status.databaseBytes())
-                        .setDowngradeTo(member.status().downgradeTo())
+                        .setMemberId(text(member.memberId()))
+                        .setLeaderId(text(member.leaderId()))
+                        .setIsLearner(member.isLearner())
+                        .setRaftIndex(member.raftIndex())
+                        .setDbSizeBytes(member.dbSizeBytes())
+                        .setDowngradeTo(member.downgradeTo())
                         .setServedRead(member.servedRead());
-        for (Etcd.Member listed : member.members()) {
+        for (ProbeDetails.ListedMember listed : member.members()) {
             message.addMembers(
                     ListedMember.newBuilder()
                             .setId(text(listed.id()))
                             .setName(text(listed.name()))
-                            .setIsLearner(listed.learner()));
+                            .setIsLearner(listed.isLearner()));
         }
         return message.build();
     }
 
     private static Backend backend(ProbeDetails.Backend backend) {
         var message = Backend.newBuilder();
-        for (Haproxy.Server server : backend.servers()) {
+        for (ProbeDetails.Server server : backend.servers()) {
             message.addServers(
                     BackendServer.newBuilder()
                             .setName(text(server.name()))
-                            .setUp(server.inService())
+                            .setUp(server.up())
                             .setStatus(text(server.status()))
                             .setCheck(text(server.check())));
         }
         return message.build();
     }
 
-    private static NodeCondition condition(ProbeDetails.NodeCondition condition) {
+    private static NodeCondition condition(ProbeDetails.NodeReady condition) {
         return NodeCondition.newBuilder()
                 .setStatus(text(condition.status()))
                 .setReason(text(condition.reason()))
@@ -145,16 +145,15 @@ public final class ProbeToWire {
 
     private static NodeStates states(ProbeDetails.NodeStates nodes) {
         var message = NodeStates.newBuilder().setNextPage(nodes.nextPage());
-        for (ProbeDetails.NodeState node : nodes.nodes()) {
-            message.addNodes(
-                    NodeState.newBuilder()
-                            .setName(text(node.name()))
-                            .setUid(text(node.uid()))
-                            .setUnschedulable(node.unschedulable())
-                            .setCordonedBy(text(node.cordonedBy()))
-                            .setLabelsAndTaints(text(node.labelsAndTaints()))
-                            .setReady(text(node.ready()))
-                            .setKubeletVersion(text(node.kubeletVersion())));
+        for (NodeState node : nodes.nodes()) {
+            message.addNodesBuilder()
+                    .setName(text(node.name()))
+                    .setUid(text(node.uid()))
+                    .setUnschedulable(node.unschedulable())
+                    .setCordonedBy(text(node.cordonedBy()))
+                    .setLabelsAndTaints(text(node.labelsAndTaints()))
+                    .setReady(text(node.ready()))
+                    .setKubeletVersion(text(node.kubeletVersion()));
         }
         return message.build();
     }

@@ -7,6 +7,7 @@ import io.davit.agent.system.HostSystem;
 import io.davit.agent.system.LocalSocket;
 import io.davit.agent.system.Printable;
 import io.davit.common.Names;
+import io.davit.common.ProbeDetails;
 import io.davit.proto.agent.v1.ProbeCall;
 import java.io.IOException;
 import java.time.Duration;
@@ -206,7 +207,8 @@ public final class Probes {
     private ProbeDetails backends(Probe.HaproxyBackends probe, Duration deadline)
             throws ProbeFailedException, IOException, InterruptedException {
         var servers = Haproxy.servers(ask(probe.socket(), Haproxy.STAT, deadline), probe.backend());
-        var details = new ProbeDetails.Backend(servers);
+        var details =
+                new ProbeDetails.Backend(servers.stream().map(Haproxy.Server::details).toList());
         if (servers.stream().noneMatch(Haproxy.Server::up)) {
             String said =
                     servers.stream()
@@ -241,8 +243,18 @@ public final class Probes {
 
     private ProbeDetails member(Duration deadline) throws IOException, InterruptedException {
         String own = etcd.ownEndpoint();
+        var status = etcd.status(own, deadline);
         return new ProbeDetails.EtcdMember(
-                etcd.status(own, deadline), servesRead(own, deadline), etcd.members(own, deadline));
+                status.memberId(),
+                status.leaderId(),
+                status.learner(),
+                status.raftIndex(),
+                status.databaseBytes(),
+                servesRead(own, deadline),
+                etcd.members(own, deadline).stream()
+                        .map(it -> new ProbeDetails.ListedMember(it.id(), it.name(), it.learner()))
+                        .toList(),
+                status.downgradeTo());
     }
 
     private boolean servesRead(String endpoint, Duration deadline) throws InterruptedException {

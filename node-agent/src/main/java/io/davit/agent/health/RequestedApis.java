@@ -1,7 +1,8 @@
 package io.davit.agent.health;
 
-import io.davit.agent.health.ProbeDetails.RequestedApi;
 import io.davit.agent.system.KubeApi;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.RequestedApi;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

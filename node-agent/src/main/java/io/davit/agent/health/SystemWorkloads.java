@@ -1,6 +1,7 @@
 package io.davit.agent.health;
 
-import io.davit.agent.health.ProbeDetails.Workload;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.Workload;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,6 +2,7 @@ package io.davit.agent.health;
 
 import io.davit.agent.profile.Probe;
 import io.davit.agent.system.HostSystem;
+import io.davit.common.ProbeDetails;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;

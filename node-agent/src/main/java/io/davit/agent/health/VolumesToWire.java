@@ -2,6 +2,7 @@ package io.davit.agent.health;
 
 import static io.davit.agent.health.ProbeToWire.text;
 
+import io.davit.common.ProbeDetails;
 import io.davit.proto.agent.v1.LocalData;
 import io.davit.proto.agent.v1.LocalPathKind;
 import io.davit.proto.agent.v1.PersistentVolumes;

@@ -2,13 +2,14 @@ package io.davit.agent.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.davit.agent.health.ProbeDetails.HeldPod;
-import io.davit.agent.health.ProbeDetails.PackagedChart;
-import io.davit.agent.health.ProbeDetails.RequestedApi;
-import io.davit.agent.health.ProbeDetails.Webhook;
 import io.davit.agent.profile.Catalogue;
 import io.davit.agent.system.FakeHost;
 import io.davit.agent.system.KubeApi.Answer;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.HeldPod;
+import io.davit.common.ProbeDetails.PackagedChart;
+import io.davit.common.ProbeDetails.RequestedApi;
+import io.davit.common.ProbeDetails.Webhook;
 import io.davit.proto.agent.v1.ProbeCall;
 import java.io.IOException;
 import java.net.URLEncoder;

@@ -7,6 +7,7 @@ import io.davit.agent.profile.Catalogue;
 import io.davit.agent.system.FakeHost;
 import io.davit.common.Keys;
 import io.davit.common.Pem;
+import io.davit.common.ProbeDetails;
 import io.davit.proto.agent.v1.CertificateLife;
 import io.davit.proto.agent.v1.HealthReport;
 import io.davit.proto.agent.v1.ProbeCall;
@@ -119,7 +120,7 @@ final class HealthMonitorTest {
     void howManySessionsAServerHasIsNoNews() throws Exception {
         for (int sessions = 0; sessions < 3; sessions++) {
             var server = new Haproxy.Server("s1", "UP", "L7OK/200", sessions);
-            host.details.put("numbers", new ProbeDetails.Backend(List.of(server)));
+            host.details.put("numbers", new ProbeDetails.Backend(List.of(server.details())));
             monitor.round();
         }
         assertThat(reports).hasSize(1);

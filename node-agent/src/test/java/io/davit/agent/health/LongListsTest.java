@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.davit.agent.profile.Catalogue;
 import io.davit.agent.system.FakeHost;
 import io.davit.agent.system.KubeApi.Answer;
+import io.davit.common.ProbeDetails;
 import io.davit.proto.agent.v1.ProbeCall;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,9 @@ package io.davit.agent.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.TextFormat;
-import io.davit.agent.health.ProbeDetails.NodeCondition;
+import io.davit.common.NodeState;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.NodeReady;
 import io.davit.proto.agent.v1.WatchedProbe;
 import io.davit.proto.agent.v1.WatchedRole;
 import java.nio.file.Files;
@@ -27,31 +29,25 @@ final class ProbeToWireTest {
                                 new ProbeDetails.EtcdNumbers(
                                         true, true, true, 24576, 16384, 2147483648L),
                                 new ProbeDetails.EtcdMember(
-                                        new Etcd.Status(
-                                                "d88662f1402c7be0",
-                                                "7",
-                                                true,
-                                                9,
-                                                "3.4.23",
-                                                20480,
-                                                1,
-                                                "",
-                                                "3.3"),
+                                        "d88662f1402c7be0",
+                                        "7",
+                                        true,
+                                        9,
+                                        20480,
                                         true,
                                         List.of(
-                                                new Etcd.Member(
-                                                        "d88662f1402c7be0",
-                                                        "e1",
-                                                        "https://p:2380",
-                                                        "",
-                                                        true))),
+                                                new ProbeDetails.ListedMember(
+                                                        "d88662f1402c7be0", "e1", true)),
+                                        "3.3"),
                                 new ProbeDetails.Backend(
-                                        List.of(new Haproxy.Server("s1", "UP 1/2", "L4CON", 0))),
+                                        List.of(
+                                                new Haproxy.Server("s1", "UP 1/2", "L4CON", 0)
+                                                        .details())),
                                 new ProbeDetails.VirtualIp("198.18.0.100", true),
                                 new ProbeDetails.Node(
                                         "u-1",
                                         "v1.34.1+k3s1",
-                                        new NodeCondition(
+                                        new NodeReady(
                                                 "False",
                                                 "KubeletNotReady",
                                                 "cni plugin not initialized")),
@@ -59,13 +55,13 @@ final class ProbeToWireTest {
                                         new TreeMap<>(
                                                 Map.of(
                                                         "w1",
-                                                        new NodeCondition(
+                                                        new NodeReady(
                                                                 "Unknown",
                                                                 "NodeStatusUnknown",
                                                                 "Kubelet stopped posting")))),
                                 new ProbeDetails.NodeStates(
                                         List.of(
-                                                new ProbeDetails.NodeState(
+                                                new NodeState(
                                                         "w1",
                                                         "u-1",
                                                         true,

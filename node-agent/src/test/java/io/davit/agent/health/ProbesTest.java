@@ -2,10 +2,11 @@ package io.davit.agent.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.davit.agent.health.ProbeDetails.NodeCondition;
 import io.davit.agent.profile.Catalogue;
 import io.davit.agent.system.FakeHost;
 import io.davit.agent.system.Finished;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.NodeReady;
 import io.davit.proto.agent.v1.ProbeCall;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -79,25 +80,40 @@ final class ProbesTest {
         assertThat(reading.details())
                 .isEqualTo(
                         new ProbeDetails.EtcdMember(
-                                new Etcd.Status(
-                                        "d88662f1402c7be0",
-                                        "d88662f1402c7be0",
-                                        false,
-                                        9,
-                                        "3.4.23",
-                                        20480,
-                                        1,
-                                        "",
-                                        ""),
+                                "d88662f1402c7be0",
+                                "d88662f1402c7be0",
+                                false,
+                                9,
+                                20480,
                                 true,
                                 List.of(
-                                        new Etcd.Member(
-                                                "d88662f1402c7be0",
-                                                "a",
-                                                "https://p:2380",
-                                                "https://198.18.0.11:2379",
-                                                false),
-                                        new Etcd.Member("7", "", "https://q:2380", "", true))));
+                                        new ProbeDetails.ListedMember(
+                                                "d88662f1402c7be0", "a", false),
+                                        new ProbeDetails.ListedMember("7", "", true)),
+                                ""));
+        var etcd = new Etcd(host.system().files(), host.system().processes());
+        assertThat(etcd.status(etcd.ownEndpoint(), Duration.ofSeconds(5)))
+                .isEqualTo(
+                        new Etcd.Status(
+                                "d88662f1402c7be0",
+                                "d88662f1402c7be0",
+                                false,
+                                9,
+                                "3.4.23",
+                                20480,
+                                1,
+                                "",
+                                ""));
+        assertThat(etcd.members(etcd.ownEndpoint(), Duration.ofSeconds(5)))
+                .isEqualTo(
+                        List.of(
+                                new Etcd.Member(
+                                        "d88662f1402c7be0",
+                                        "a",
+                                        "https://p:2380",
+                                        "https://198.18.0.11:2379",
+                                        false),
+                                new Etcd.Member("7", "", "https://q:2380", "", true)));
         assertThat(read("etcd", "bootstrap-key", Map.of()).error())
                 .isEqualTo("etcd has no key /bootstrap/…");
         etcdctl("get", "{\"kvs\":[{\"key\":\"L2Jvb3RzdHJhcC94\"}],\"count\":1}");
@@ -151,7 +167,7 @@ final class ProbesTest {
                         new ProbeDetails.Node(
                                 "u-1",
                                 "v1.34.1+k3s1",
-                                new NodeCondition(
+                                new NodeReady(
                                         "False", "KubeletNotReady", "cni plugin not initialized")));
     }
 

@@ -2,12 +2,13 @@ package io.davit.agent.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.davit.agent.health.ProbeDetails.LocalPath;
-import io.davit.agent.health.ProbeDetails.LocalPath.Kind;
-import io.davit.agent.health.ProbeDetails.PersistentVolume;
 import io.davit.agent.profile.Catalogue;
 import io.davit.agent.profile.Slot;
 import io.davit.agent.system.FakeHost;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.LocalPath;
+import io.davit.common.ProbeDetails.LocalPath.Kind;
+import io.davit.common.ProbeDetails.PersistentVolume;
 import io.davit.proto.agent.v1.ProbeCall;
 import java.io.IOException;
 import java.nio.file.Path;

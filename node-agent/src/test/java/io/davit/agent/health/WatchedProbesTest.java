@@ -3,9 +3,10 @@ package io.davit.agent.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.davit.agent.health.ProbeDetails.NodeCondition;
 import io.davit.agent.profile.Catalogue;
 import io.davit.agent.system.FakeHost;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.NodeReady;
 import io.davit.proto.agent.v1.ProbeCall;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -117,9 +118,9 @@ final class WatchedProbesTest {
                                 new TreeMap<>(
                                         Map.of(
                                                 "s1",
-                                                new NodeCondition("True", "", ""),
+                                                new NodeReady("True", "", ""),
                                                 "w1",
-                                                new NodeCondition(
+                                                new NodeReady(
                                                         "Unknown",
                                                         "NodeStatusUnknown",
                                                         "Kubelet stopped posting")))));
@@ -207,7 +208,7 @@ final class WatchedProbesTest {
                         new ProbeDetails.Node(
                                 "",
                                 "",
-                                new NodeCondition(
+                                new NodeReady(
                                         "False", "KubeletNotReady", "cni plugin not initialized")));
     }
 

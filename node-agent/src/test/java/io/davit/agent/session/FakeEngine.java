@@ -1,11 +1,11 @@
 package io.davit.agent.session;
 
-import io.davit.agent.health.ProbeDetails;
 import io.davit.agent.health.ProbeReading;
 import io.davit.agent.step.context.BatchAnswer;
 import io.davit.agent.step.context.EnginePorts;
 import io.davit.agent.step.engine.Engine;
 import io.davit.agent.step.engine.RunningStep;
+import io.davit.common.ProbeDetails;
 import io.davit.common.Secret;
 import io.davit.proto.agent.v1.CheckResult;
 import io.davit.proto.agent.v1.ExecuteBatch;

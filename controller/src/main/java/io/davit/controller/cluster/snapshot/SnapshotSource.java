@@ -1,9 +1,9 @@
 package io.davit.controller.cluster.snapshot;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails.EtcdMember;
 import io.davit.common.QuorumGuard;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
-import io.davit.controller.fleet.health.ProbeDetails.EtcdMember;
 import io.davit.controller.fleet.health.Watched;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.HostAwayException;

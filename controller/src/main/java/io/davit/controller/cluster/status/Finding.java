@@ -1,10 +1,10 @@
 package io.davit.controller.cluster.status;
 
+import io.davit.common.ProbeDetails.Workload;
 import io.davit.controller.cluster.accepted.StandIn;
 import io.davit.controller.cluster.snapshot.Safekeeping;
 import io.davit.controller.fleet.health.HostHealth.CertificateLife;
 import io.davit.controller.fleet.health.HostHealth.FileSystem;
-import io.davit.controller.fleet.health.ProbeDetails.Workload;
 import io.davit.controller.model.version.VersionConcern;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,9 +1,9 @@
 package io.davit.controller.cluster.status;
 
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.Node;
+import io.davit.common.ProbeDetails.NodeReady;
 import io.davit.controller.cluster.status.RoleHealth.State;
-import io.davit.controller.fleet.health.ProbeDetails;
-import io.davit.controller.fleet.health.ProbeDetails.Node;
-import io.davit.controller.fleet.health.ProbeDetails.NodeReady;
 import io.davit.controller.model.spec.Role;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.davit.controller.engine.guard;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails.EtcdMember;
+import io.davit.common.ProbeDetails.ListedMember;
 import io.davit.common.QuorumGuard.Member;
-import io.davit.controller.fleet.health.ProbeDetails.EtcdMember;
-import io.davit.controller.fleet.health.ProbeDetails.ListedMember;
 import io.davit.controller.fleet.session.ProbeReading;
 import java.util.Collection;
 import java.util.HashMap;

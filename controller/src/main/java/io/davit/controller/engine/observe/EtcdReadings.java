@@ -1,8 +1,8 @@
 package io.davit.controller.engine.observe;
 
 import io.davit.common.HostId;
-import io.davit.controller.fleet.health.ProbeDetails.EtcdMember;
-import io.davit.controller.fleet.health.ProbeDetails.ListedMember;
+import io.davit.common.ProbeDetails.EtcdMember;
+import io.davit.common.ProbeDetails.ListedMember;
 import io.davit.controller.fleet.health.Watched;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.HostAwayException;

@@ -1,13 +1,13 @@
 package io.davit.controller.engine.observe;
 
 import io.davit.common.HostId;
-import io.davit.controller.fleet.health.ProbeDetails.NodeStates;
+import io.davit.common.NodeState;
+import io.davit.common.ProbeDetails.NodeStates;
 import io.davit.controller.fleet.health.Watched;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.HostAwayException;
 import io.davit.controller.fleet.session.PagedList;
 import io.davit.controller.model.observed.AgentFeature;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.model.observed.ObservedCluster;
 import io.davit.controller.model.observed.ObservedHost;
 import io.davit.controller.model.observed.RoleInventory.UnitState;

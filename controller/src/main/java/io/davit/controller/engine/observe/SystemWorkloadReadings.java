@@ -1,12 +1,12 @@
 package io.davit.controller.engine.observe;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails.Workload;
+import io.davit.common.ProbeDetails.Workloads;
 import io.davit.controller.engine.operation.Cancellation;
 import io.davit.controller.engine.operation.StepRecord;
 import io.davit.controller.engine.operation.StepState;
 import io.davit.controller.engine.ports.Timer;
-import io.davit.controller.fleet.health.ProbeDetails.Workload;
-import io.davit.controller.fleet.health.ProbeDetails.Workloads;
 import io.davit.controller.fleet.health.Watched;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.HostAwayException;

@@ -1,11 +1,11 @@
 package io.davit.controller.engine.observe;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails.VirtualIp;
 import io.davit.controller.engine.operation.Cancellation;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.engine.ports.Timer;
 import io.davit.controller.engine.ports.Timer.Moment;
-import io.davit.controller.fleet.health.ProbeDetails.VirtualIp;
 import io.davit.controller.fleet.health.Watched;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.HostAwayException;

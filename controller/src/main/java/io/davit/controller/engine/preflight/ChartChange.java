@@ -1,6 +1,6 @@
 package io.davit.controller.engine.preflight;
 
-import io.davit.controller.fleet.health.ProbeDetails.PackagedChart;
+import io.davit.common.ProbeDetails.PackagedChart;
 import io.davit.controller.model.version.K3sVersion;
 import io.davit.controller.plan.step.Blocker;
 import java.util.List;

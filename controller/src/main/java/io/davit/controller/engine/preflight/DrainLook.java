@@ -1,7 +1,7 @@
 package io.davit.controller.engine.preflight;
 
-import io.davit.controller.fleet.health.ProbeDetails.HeldPod;
-import io.davit.controller.fleet.health.ProbeDetails.HeldPods;
+import io.davit.common.ProbeDetails.HeldPod;
+import io.davit.common.ProbeDetails.HeldPods;
 import io.davit.controller.fleet.health.Watched;
 import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.ProbeCall;

@@ -1,7 +1,7 @@
 package io.davit.controller.engine.preflight;
 
-import io.davit.controller.fleet.health.ProbeDetails.LocalPath;
-import io.davit.controller.fleet.health.ProbeDetails.PersistentVolume;
+import io.davit.common.ProbeDetails.LocalPath;
+import io.davit.common.ProbeDetails.PersistentVolume;
 import io.davit.controller.plan.step.LocalVolume;
 import io.davit.controller.plan.step.LocalVolume.Fate;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.davit.controller.engine.preflight;
 
 import io.davit.common.HostId;
-import io.davit.controller.fleet.health.ProbeDetails;
+import io.davit.common.ProbeDetails;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.HostAwayException;
 import io.davit.controller.model.observed.ObservedHost;

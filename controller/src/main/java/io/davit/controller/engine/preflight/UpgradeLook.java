@@ -1,10 +1,10 @@
 package io.davit.controller.engine.preflight;
 
-import io.davit.controller.fleet.health.ProbeDetails.PackagedCharts;
-import io.davit.controller.fleet.health.ProbeDetails.RequestedApi;
-import io.davit.controller.fleet.health.ProbeDetails.RequestedApis;
-import io.davit.controller.fleet.health.ProbeDetails.Webhook;
-import io.davit.controller.fleet.health.ProbeDetails.Webhooks;
+import io.davit.common.ProbeDetails.PackagedCharts;
+import io.davit.common.ProbeDetails.RequestedApi;
+import io.davit.common.ProbeDetails.RequestedApis;
+import io.davit.common.ProbeDetails.Webhook;
+import io.davit.common.ProbeDetails.Webhooks;
 import io.davit.controller.fleet.health.Watched;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.model.version.K3sMinor;

@@ -1,11 +1,11 @@
 package io.davit.controller.engine.preflight;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails.LocalData;
+import io.davit.common.ProbeDetails.LocalPath;
+import io.davit.common.ProbeDetails.PersistentVolume;
+import io.davit.common.ProbeDetails.PersistentVolumes;
 import io.davit.controller.engine.preflight.NodeVolumes.Erasure;
-import io.davit.controller.fleet.health.ProbeDetails.LocalData;
-import io.davit.controller.fleet.health.ProbeDetails.LocalPath;
-import io.davit.controller.fleet.health.ProbeDetails.PersistentVolume;
-import io.davit.controller.fleet.health.ProbeDetails.PersistentVolumes;
 import io.davit.controller.fleet.health.Watched;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.PagedList;

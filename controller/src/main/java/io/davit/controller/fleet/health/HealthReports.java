@@ -1,8 +1,8 @@
 package io.davit.controller.fleet.health;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails.VirtualIp;
 import io.davit.controller.fleet.health.EventLog.Kind;
-import io.davit.controller.fleet.health.ProbeDetails.VirtualIp;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.davit.controller.fleet.health;
 
-import io.davit.controller.fleet.health.ProbeDetails.Workloads;
+import io.davit.common.ProbeDetails.Workloads;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,5 +1,6 @@
 package io.davit.controller.fleet.health;
 
+import io.davit.common.ProbeDetails;
 import java.time.Duration;
 
 /**

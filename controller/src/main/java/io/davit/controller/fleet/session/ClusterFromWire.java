@@ -2,7 +2,7 @@ package io.davit.controller.fleet.session;
 
 import static io.davit.controller.fleet.session.ProbeFromWire.entries;
 
-import io.davit.controller.fleet.health.ProbeDetails;
+import io.davit.common.ProbeDetails;
 import io.davit.proto.agent.v1.HeldPods;
 import io.davit.proto.agent.v1.PackagedCharts;
 import io.davit.proto.agent.v1.RequestedApis;

@@ -1,7 +1,7 @@
 package io.davit.controller.fleet.session;
 
 import io.davit.common.HostId;
-import io.davit.controller.fleet.health.ProbeDetails.Page;
+import io.davit.common.ProbeDetails.Page;
 import io.davit.controller.plan.step.ProbeCall;
 import java.time.Duration;
 import java.util.ArrayList;

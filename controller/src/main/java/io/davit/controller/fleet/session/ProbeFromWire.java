@@ -1,11 +1,11 @@
 package io.davit.controller.fleet.session;
 
 import io.davit.common.Names;
-import io.davit.controller.fleet.health.ProbeDetails;
-import io.davit.controller.fleet.health.ProbeDetails.ListedMember;
-import io.davit.controller.fleet.health.ProbeDetails.NodeReady;
-import io.davit.controller.fleet.health.ProbeDetails.Server;
-import io.davit.controller.model.observed.NodeState;
+import io.davit.common.NodeState;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.ListedMember;
+import io.davit.common.ProbeDetails.NodeReady;
+import io.davit.common.ProbeDetails.Server;
 import io.davit.proto.agent.v1.EtcdMember;
 import io.davit.proto.agent.v1.EtcdNumbers;
 import io.davit.proto.agent.v1.Node;

@@ -1,6 +1,6 @@
 package io.davit.controller.fleet.session;
 
-import io.davit.controller.fleet.health.ProbeDetails;
+import io.davit.common.ProbeDetails;
 
 /**
  * One reading of a probe at the moment it was asked for.

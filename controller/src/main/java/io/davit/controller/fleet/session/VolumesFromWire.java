@@ -2,8 +2,8 @@ package io.davit.controller.fleet.session;
 
 import static io.davit.controller.fleet.session.ProbeFromWire.entries;
 
-import io.davit.controller.fleet.health.ProbeDetails;
-import io.davit.controller.fleet.health.ProbeDetails.LocalPath;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.LocalPath;
 import io.davit.proto.agent.v1.LocalData;
 import io.davit.proto.agent.v1.LocalPathKind;
 import io.davit.proto.agent.v1.PersistentVolumes;

@@ -1,6 +1,7 @@
 package io.davit.controller.model.observed;
 
 import io.davit.common.HostId;
+import io.davit.common.NodeState;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;

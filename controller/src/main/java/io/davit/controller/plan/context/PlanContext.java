@@ -1,8 +1,8 @@
 package io.davit.controller.plan.context;
 
 import io.davit.common.HostId;
+import io.davit.common.NodeState;
 import io.davit.controller.model.observed.EtcdVotes;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.model.observed.RoleInventory.UnitState;
 import io.davit.controller.model.spec.ClusterSpec;
 import io.davit.controller.model.spec.Role;

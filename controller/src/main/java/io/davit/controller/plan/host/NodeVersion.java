@@ -1,6 +1,6 @@
 package io.davit.controller.plan.host;
 
-import io.davit.controller.model.observed.NodeState;
+import io.davit.common.NodeState;
 import io.davit.controller.plan.context.PlanContext;
 import io.davit.controller.plan.step.BoundHost;
 import io.davit.controller.plan.step.ProbeCall;

@@ -1,8 +1,8 @@
 package io.davit.controller.plan.host;
 
 import io.davit.common.HostId;
+import io.davit.common.NodeState;
 import io.davit.controller.model.observed.AgentFeature;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.model.observed.ObservedHost;
 import io.davit.controller.model.spec.ClusterSpec.HostSpec;
 import io.davit.controller.model.spec.Role;

@@ -1,7 +1,7 @@
 package io.davit.controller.plan.membership;
 
 import io.davit.common.LabelsAndTaints;
-import io.davit.controller.model.observed.NodeState;
+import io.davit.common.NodeState;
 import io.davit.controller.model.observed.RoleInventory.UnitState;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.context.PlanBuilder;

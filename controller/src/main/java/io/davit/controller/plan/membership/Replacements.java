@@ -1,7 +1,7 @@
 package io.davit.controller.plan.membership;
 
 import io.davit.common.HostId;
-import io.davit.controller.model.observed.NodeState;
+import io.davit.common.NodeState;
 import io.davit.controller.model.observed.ObservedHost;
 import io.davit.controller.model.observed.RoleInventory.UnitState;
 import io.davit.controller.model.spec.ClusterSpec.HostSpec;

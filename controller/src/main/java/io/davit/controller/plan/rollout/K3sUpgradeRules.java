@@ -1,6 +1,6 @@
 package io.davit.controller.plan.rollout;
 
-import io.davit.controller.model.observed.NodeState;
+import io.davit.common.NodeState;
 import io.davit.controller.model.observed.RoleInventory.UnitState;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.model.version.K3sMinor;

@@ -1,6 +1,7 @@
 package io.davit.controller.server.api;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails.LogLines;
 import io.davit.controller.cluster.accepted.AcceptedClusters;
 import io.davit.controller.cluster.accepted.StoredOperations;
 import io.davit.controller.cluster.accepted.StoredPoolMembers;
@@ -15,7 +16,6 @@ import io.davit.controller.engine.operation.StepRecord;
 import io.davit.controller.engine.operation.StepState;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.engine.run.Operations;
-import io.davit.controller.fleet.health.ProbeDetails.LogLines;
 import io.davit.controller.fleet.health.Watched;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.HostAwayException;

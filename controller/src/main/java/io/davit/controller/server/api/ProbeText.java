@@ -1,8 +1,8 @@
 package io.davit.controller.server.api;
 
-import io.davit.controller.fleet.health.ProbeDetails;
-import io.davit.controller.fleet.health.ProbeDetails.NodeReady;
-import io.davit.controller.model.observed.NodeState;
+import io.davit.common.NodeState;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.NodeReady;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -2,6 +2,7 @@ package io.davit.controller.cluster.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.davit.common.ProbeDetails.RequestedApi;
 import io.davit.controller.Facts;
 import io.davit.controller.Specs;
 import io.davit.controller.cluster.change.ClusterLifecycle.Answer;
@@ -11,7 +12,6 @@ import io.davit.controller.cluster.change.ClusterLifecycle.NothingToDo;
 import io.davit.controller.cluster.change.ClusterLifecycle.Refused;
 import io.davit.controller.cluster.change.ClusterLifecycle.Started;
 import io.davit.controller.engine.operation.OperationState;
-import io.davit.controller.fleet.health.ProbeDetails.RequestedApi;
 import io.davit.controller.plan.material.CredentialRotation;
 import io.davit.controller.plan.step.AgentWork.Disposal;
 import io.davit.controller.plan.step.Approval;

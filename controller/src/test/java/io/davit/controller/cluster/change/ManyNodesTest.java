@@ -2,12 +2,12 @@ package io.davit.controller.cluster.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.davit.common.NodeState;
 import io.davit.controller.Specs;
 import io.davit.controller.cluster.change.ClusterLifecycle.Answer;
 import io.davit.controller.cluster.change.ClusterLifecycle.AsksFirst;
 import io.davit.controller.cluster.change.ClusterLifecycle.NothingToDo;
 import io.davit.controller.cluster.change.ClusterLifecycle.Refused;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.plan.step.Step;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;

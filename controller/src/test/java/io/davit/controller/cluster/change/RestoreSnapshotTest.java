@@ -3,12 +3,12 @@ package io.davit.controller.cluster.change;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.common.HostId;
+import io.davit.common.NodeState;
 import io.davit.common.Secret;
 import io.davit.controller.Specs;
 import io.davit.controller.cluster.credentials.ClusterMaterial;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.fleet.session.StepOutcome;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.model.spec.ValidSpec;
 import io.davit.controller.model.version.Versions;
 import io.davit.controller.plan.context.StepIds;

@@ -2,6 +2,8 @@ package io.davit.controller.cluster.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.davit.common.NodeState;
+import io.davit.common.ProbeDetails.HeldPod;
 import io.davit.controller.Specs;
 import io.davit.controller.cluster.change.ClusterLifecycle.AsksFirst;
 import io.davit.controller.cluster.change.ClusterLifecycle.Refused;
@@ -12,9 +14,7 @@ import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.engine.run.WayBack;
 import io.davit.controller.fleet.enroll.PoolMember;
-import io.davit.controller.fleet.health.ProbeDetails.HeldPod;
 import io.davit.controller.fleet.session.StepOutcome;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.model.spec.ValidSpec;
 import io.davit.controller.model.version.EtcdVersion;
 import io.davit.controller.model.version.Versions;

@@ -2,6 +2,8 @@ package io.davit.controller.cluster.change;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.davit.common.NodeState;
+import io.davit.common.ProbeDetails.HeldPod;
 import io.davit.controller.Facts;
 import io.davit.controller.Specs;
 import io.davit.controller.cluster.change.ClusterLifecycle.AsksFirst;
@@ -10,9 +12,7 @@ import io.davit.controller.cluster.change.ClusterLifecycle.Started;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.engine.run.WayBack;
-import io.davit.controller.fleet.health.ProbeDetails.HeldPod;
 import io.davit.controller.fleet.session.StepOutcome;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.plan.material.CredentialRotation;
 import io.davit.controller.plan.step.Approval;
 import java.nio.charset.StandardCharsets;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.davit.cli.view.PlanText;
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails.LocalPath;
+import io.davit.common.ProbeDetails.PersistentVolume;
 import io.davit.controller.Specs;
 import io.davit.controller.cluster.change.ClusterLifecycle.Answer;
 import io.davit.controller.cluster.change.ClusterLifecycle.AsksFirst;
 import io.davit.controller.cluster.change.ClusterLifecycle.Refused;
 import io.davit.controller.cluster.change.ClusterLifecycle.Started;
-import io.davit.controller.fleet.health.ProbeDetails.LocalPath;
-import io.davit.controller.fleet.health.ProbeDetails.PersistentVolume;
 import io.davit.controller.plan.material.CredentialRotation;
 import io.davit.controller.plan.step.AgentWork.Disposal;
 import io.davit.controller.plan.step.Approval;

@@ -3,6 +3,7 @@ package io.davit.controller.cluster.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails.LocalPath;
 import io.davit.controller.Specs;
 import io.davit.controller.cluster.change.ClusterBench;
 import io.davit.controller.cluster.change.ClusterLifecycle;
@@ -11,7 +12,6 @@ import io.davit.controller.fleet.enroll.HostRecord;
 import io.davit.controller.fleet.enroll.HostState;
 import io.davit.controller.fleet.enroll.Hosts;
 import io.davit.controller.fleet.enroll.Retirement;
-import io.davit.controller.fleet.health.ProbeDetails.LocalPath;
 import io.davit.controller.fleet.session.StepOutcome;
 import io.davit.controller.model.observed.ObservedHost;
 import io.davit.controller.security.audit.Actor;

@@ -2,13 +2,13 @@ package io.davit.controller.cluster.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.EtcdMember;
 import io.davit.controller.cluster.snapshot.SnapshotSource.Answer;
 import io.davit.controller.cluster.snapshot.SnapshotSource.Chosen;
 import io.davit.controller.cluster.snapshot.SnapshotSource.Nobody;
 import io.davit.controller.cluster.snapshot.SnapshotSource.Silent;
 import io.davit.controller.cluster.snapshot.SnapshotSource.Told;
-import io.davit.controller.fleet.health.ProbeDetails;
-import io.davit.controller.fleet.health.ProbeDetails.EtcdMember;
 import io.davit.controller.fleet.session.ProbeReading;
 import io.davit.controller.plan.step.Blocker;
 import java.util.List;

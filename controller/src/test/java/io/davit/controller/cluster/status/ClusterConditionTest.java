@@ -2,6 +2,8 @@ package io.davit.controller.cluster.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.Workload;
 import io.davit.controller.Specs;
 import io.davit.controller.cluster.snapshot.Safekeeping;
 import io.davit.controller.cluster.status.ClusterCondition.NearestExpiry;
@@ -17,8 +19,6 @@ import io.davit.controller.cluster.status.RoleHealth.State;
 import io.davit.controller.fleet.health.HostHealth;
 import io.davit.controller.fleet.health.HostHealth.CertificateLife;
 import io.davit.controller.fleet.health.HostHealth.FileSystem;
-import io.davit.controller.fleet.health.ProbeDetails;
-import io.davit.controller.fleet.health.ProbeDetails.Workload;
 import io.davit.controller.fleet.health.ProbeState;
 import io.davit.controller.fleet.health.WatchedProbe;
 import io.davit.controller.model.spec.Role;

@@ -3,14 +3,14 @@ package io.davit.controller.cluster.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.Node;
+import io.davit.common.ProbeDetails.NodeReady;
+import io.davit.common.ProbeDetails.VirtualIp;
 import io.davit.controller.Specs;
 import io.davit.controller.cluster.snapshot.Safekeeping;
 import io.davit.controller.cluster.status.Finding.VirtualIpMisplaced;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
-import io.davit.controller.fleet.health.ProbeDetails;
-import io.davit.controller.fleet.health.ProbeDetails.Node;
-import io.davit.controller.fleet.health.ProbeDetails.NodeReady;
-import io.davit.controller.fleet.health.ProbeDetails.VirtualIp;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.Batch;
 import io.davit.controller.fleet.session.BatchEnd;

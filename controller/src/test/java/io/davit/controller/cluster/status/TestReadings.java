@@ -1,6 +1,8 @@
 package io.davit.controller.cluster.status;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails.Workload;
+import io.davit.common.ProbeDetails.Workloads;
 import io.davit.controller.Facts;
 import io.davit.controller.Specs;
 import io.davit.controller.cluster.accepted.StandIn;
@@ -12,8 +14,6 @@ import io.davit.controller.fleet.health.HealthReports.Reported;
 import io.davit.controller.fleet.health.HostHealth;
 import io.davit.controller.fleet.health.HostHealth.CertificateLife;
 import io.davit.controller.fleet.health.HostHealth.FileSystem;
-import io.davit.controller.fleet.health.ProbeDetails.Workload;
-import io.davit.controller.fleet.health.ProbeDetails.Workloads;
 import io.davit.controller.fleet.health.ProbeState;
 import io.davit.controller.fleet.health.Watched;
 import io.davit.controller.fleet.health.WatchedProbe;

@@ -3,12 +3,12 @@ package io.davit.controller.engine.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.EtcdMember;
+import io.davit.common.ProbeDetails.ListedMember;
 import io.davit.controller.Specs;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.engine.run.AwayAgents;
-import io.davit.controller.fleet.health.ProbeDetails;
-import io.davit.controller.fleet.health.ProbeDetails.EtcdMember;
-import io.davit.controller.fleet.health.ProbeDetails.ListedMember;
 import io.davit.controller.fleet.session.HostAwayException;
 import io.davit.controller.fleet.session.ProbeReading;
 import io.davit.controller.fleet.session.StepOutcome;

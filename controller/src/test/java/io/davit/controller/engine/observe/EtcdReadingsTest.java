@@ -2,11 +2,11 @@ package io.davit.controller.engine.observe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.davit.common.ProbeDetails.EtcdMember;
+import io.davit.common.ProbeDetails.ListedMember;
 import io.davit.controller.Specs;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.engine.run.ExecutorBench;
-import io.davit.controller.fleet.health.ProbeDetails.EtcdMember;
-import io.davit.controller.fleet.health.ProbeDetails.ListedMember;
 import io.davit.controller.plan.step.Effect;
 import io.davit.controller.plan.step.ProbeCall;
 import io.davit.controller.plan.step.Step;

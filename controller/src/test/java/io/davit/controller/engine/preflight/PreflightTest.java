@@ -3,13 +3,13 @@ package io.davit.controller.engine.preflight;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails.HeldPod;
+import io.davit.common.ProbeDetails.PackagedChart;
+import io.davit.common.ProbeDetails.RequestedApi;
+import io.davit.common.ProbeDetails.Webhook;
 import io.davit.controller.Bench;
 import io.davit.controller.Specs;
 import io.davit.controller.engine.run.AwayAgents;
-import io.davit.controller.fleet.health.ProbeDetails.HeldPod;
-import io.davit.controller.fleet.health.ProbeDetails.PackagedChart;
-import io.davit.controller.fleet.health.ProbeDetails.RequestedApi;
-import io.davit.controller.fleet.health.ProbeDetails.Webhook;
 import io.davit.controller.fleet.session.HostAwayException;
 import io.davit.controller.fleet.session.ProbeReading;
 import io.davit.controller.model.observed.ObservedHost;

@@ -3,12 +3,12 @@ package io.davit.controller.engine.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails;
 import io.davit.controller.Bench;
 import io.davit.controller.Specs;
 import io.davit.controller.TestClock;
 import io.davit.controller.engine.guard.RestartGuard;
 import io.davit.controller.engine.operation.Cancellation;
-import io.davit.controller.fleet.health.ProbeDetails;
 import io.davit.controller.fleet.session.ProbeReading;
 import io.davit.controller.fleet.session.StepOutcome;
 import io.davit.controller.plan.context.PlanBuilder;

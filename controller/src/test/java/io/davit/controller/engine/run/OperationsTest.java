@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.davit.common.NodeState;
 import io.davit.controller.Specs;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.engine.operation.StepRecord;
 import io.davit.controller.engine.run.Operations.OperationRefusedException;
 import io.davit.controller.fleet.session.StepOutcome;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.model.spec.ValidSpec;
 import io.davit.controller.plan.step.Approval;
 import java.time.Duration;

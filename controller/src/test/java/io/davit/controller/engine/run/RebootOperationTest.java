@@ -3,13 +3,13 @@ package io.davit.controller.engine.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.davit.common.NodeState;
 import io.davit.controller.Facts;
 import io.davit.controller.Specs;
 import io.davit.controller.engine.operation.Cancellation;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.fleet.session.StepOutcome;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.model.spec.ClusterSpec.HostSpec;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.step.Blocker;

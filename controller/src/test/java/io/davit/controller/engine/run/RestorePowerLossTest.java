@@ -2,9 +2,9 @@ package io.davit.controller.engine.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.davit.common.NodeState;
 import io.davit.controller.Specs;
 import io.davit.controller.engine.operation.OperationState;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.plan.snapshot.SnapshotRestoreTest;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

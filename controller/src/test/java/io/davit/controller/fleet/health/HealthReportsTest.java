@@ -3,6 +3,7 @@ package io.davit.controller.fleet.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails;
 import io.davit.controller.TestClock;
 import java.time.Duration;
 import java.time.Instant;

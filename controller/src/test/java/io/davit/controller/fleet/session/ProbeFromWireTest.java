@@ -3,9 +3,9 @@ package io.davit.controller.fleet.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.TextFormat;
-import io.davit.controller.fleet.health.ProbeDetails;
-import io.davit.controller.fleet.health.ProbeDetails.NodeReady;
-import io.davit.controller.model.observed.NodeState;
+import io.davit.common.NodeState;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.NodeReady;
 import io.davit.proto.agent.v1.WatchedProbe;
 import io.davit.proto.agent.v1.WatchedRole;
 import java.nio.file.Files;

@@ -2,10 +2,10 @@ package io.davit.controller.plan.rollout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.davit.common.NodeState;
 import io.davit.controller.Bench;
 import io.davit.controller.Facts;
 import io.davit.controller.Specs;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.model.spec.ClusterSpec;
 import io.davit.controller.model.spec.ValidSpec;
 import io.davit.controller.plan.context.PlanInput;

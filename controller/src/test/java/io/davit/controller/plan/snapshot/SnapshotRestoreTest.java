@@ -5,10 +5,10 @@ import static io.davit.controller.plan.PlannerTest.step;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.common.HostId;
+import io.davit.common.NodeState;
 import io.davit.controller.Bench;
 import io.davit.controller.Specs;
 import io.davit.controller.engine.operation.Envelope;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.model.spec.ClusterSpec.HostSpec;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.model.spec.ValidSpec;

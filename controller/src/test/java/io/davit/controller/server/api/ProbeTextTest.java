@@ -2,9 +2,9 @@ package io.davit.controller.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.davit.controller.fleet.health.ProbeDetails;
-import io.davit.controller.fleet.health.ProbeDetails.NodeReady;
-import io.davit.controller.fleet.health.ProbeDetails.Server;
+import io.davit.common.ProbeDetails;
+import io.davit.common.ProbeDetails.NodeReady;
+import io.davit.common.ProbeDetails.Server;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -3,12 +3,12 @@ package io.davit.controller.server.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.cli.view.StatusText;
+import io.davit.common.ProbeDetails;
 import io.davit.controller.Specs;
 import io.davit.controller.cluster.status.TestReadings;
 import io.davit.controller.fleet.health.HostHealth;
 import io.davit.controller.fleet.health.HostHealth.CertificateLife;
 import io.davit.controller.fleet.health.HostHealth.FileSystem;
-import io.davit.controller.fleet.health.ProbeDetails;
 import io.davit.controller.fleet.health.ProbeState;
 import io.davit.controller.fleet.health.WatchedProbe;
 import io.davit.controller.model.spec.Role;

@@ -3,13 +3,13 @@ package io.davit.controller.server.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.common.HostId;
+import io.davit.common.ProbeDetails.Workload;
 import io.davit.controller.Specs;
 import io.davit.controller.cluster.status.ClusterReadings;
 import io.davit.controller.cluster.status.TestReadings;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.fleet.health.HealthReports.Reported;
-import io.davit.controller.fleet.health.ProbeDetails.Workload;
 import io.davit.controller.model.observed.ObservedHost;
 import io.davit.controller.model.version.VersionConcern;
 import io.davit.controller.plan.step.Drift;

@@ -365,7 +365,7 @@ class AgentLinkTest {
                         .build());
         assertThat(got(asked).details())
                 .isInstanceOfSatisfying(
-                        io.davit.controller.fleet.health.ProbeDetails.Node.class,
+                        io.davit.common.ProbeDetails.Node.class,
                         node -> assertThat(node.uid()).isEqualTo("u1"));
     }
 

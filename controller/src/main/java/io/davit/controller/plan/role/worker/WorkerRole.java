@@ -1,8 +1,8 @@
 package io.davit.controller.plan.role.worker;
 
 import io.davit.common.K3sKeys;
+import io.davit.common.NodeState;
 import io.davit.controller.model.observed.HostFacts.NetworkInterface;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.model.spec.UpgradeSettings;
 import io.davit.controller.model.spec.UpgradeStage;

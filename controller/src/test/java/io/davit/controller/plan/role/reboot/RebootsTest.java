@@ -2,11 +2,11 @@ package io.davit.controller.plan.role.reboot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.davit.common.NodeState;
 import io.davit.controller.Bench;
 import io.davit.controller.Facts;
 import io.davit.controller.Specs;
 import io.davit.controller.engine.operation.Envelope;
-import io.davit.controller.model.observed.NodeState;
 import io.davit.controller.model.spec.ClusterSpec.HostSpec;
 import io.davit.controller.model.spec.ValidSpec;
 import io.davit.controller.plan.step.AgentWork;

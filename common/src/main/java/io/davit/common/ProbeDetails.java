@@ -1,6 +1,5 @@
-package io.davit.controller.fleet.health;
+package io.davit.common;
 
-import io.davit.controller.model.observed.NodeState;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -8,20 +7,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a reading of a probe tells beyond whether it is ok, in the words of whom was asked. Numbers
- * are 0 where a host does not say them.
+ * The data that a probe returns in addition to success or failure. The agent creates these records,
+ * and the controller reads them. A number is 0 if the host does not report it.
  */
 public sealed interface ProbeDetails {
 
     ProbeDetails NONE = new None();
 
-    /** Nothing. */
+    /** No details. */
     record None() implements ProbeDetails {}
 
     /**
-     * What an etcd member's metrics say.
+     * The metrics of an etcd member.
      *
-     * @param dbSizeQuotaBytes size at which it takes no more writes
+     * @param dbSizeQuotaBytes the size at which the member rejects writes
      */
     record EtcdNumbers(
             boolean hasLeader,
@@ -35,8 +34,8 @@ public sealed interface ProbeDetails {
     /**
      * The etcd member that a host reaches at its own endpoint. Ids are hex.
      *
-     * @param servedRead it answered a linearizable read just then
-     * @param members the member list, as it has it
+     * @param servedRead the member answered a linearizable read during the probe
+     * @param members this member's copy of the member list
      * @param downgradeTo minor version to which a downgrade is enabled, "3.5"; else empty
      */
     record EtcdMember(
@@ -57,7 +56,7 @@ public sealed interface ProbeDetails {
     /**
      * An entry of etcd's member list.
      *
-     * @param name its HostId; empty while it never started
+     * @param name the member's HostId; empty if the member has never started
      */
     record ListedMember(String id, String name, boolean isLearner) {}
 
@@ -71,16 +70,16 @@ public sealed interface ProbeDetails {
     /**
      * A server as HAProxy sees it.
      *
-     * @param up it gets connections
+     * @param up the server receives connections
      * @param status "UP", "DOWN", "DRAIN", "MAINT"; "UP 1/2" while it changes
-     * @param check how its last check ended: "L7OK/200", "L4CON"; empty before the first
+     * @param check the result of the last check: "L7OK/200", "L4CON"; empty before the first
      */
     record Server(String name, boolean up, String status, String check) {}
 
     /**
      * The address that the load balancers share.
      *
-     * @param held the host has it on an interface
+     * @param held the address is assigned to an interface of this host
      */
     record VirtualIp(String address, boolean held) implements ProbeDetails {}
 
@@ -158,7 +157,7 @@ public sealed interface ProbeDetails {
      */
     record LocalPath(String path, Kind kind, long sizeBytes, boolean sizeIsPartial) {
 
-        /** What the removal of the role does with it. */
+        /** The effect of removing the role on this path. */
         public enum Kind {
             /** Kept, unless the step erases volumes. */
             VOLUME,
@@ -169,7 +168,7 @@ public sealed interface ProbeDetails {
         }
     }
 
-    /** What the cluster runs for itself in kube-system, and lacks. */
+    /** The workloads in kube-system that are not fully available. */
     record Workloads(List<Workload> lacking) implements ProbeDetails {
         public Workloads {
             lacking = List.copyOf(lacking);
@@ -179,12 +178,12 @@ public sealed interface ProbeDetails {
     /**
      * A Deployment, DaemonSet or Job.
      *
-     * @param why what one of its Pods says: "ImagePullBackOff: IMAGE"
+     * @param why the status of one of its Pods: "ImagePullBackOff: IMAGE"
      * @param lasting for how long that Pod has not been ready
      */
     record Workload(String name, int available, int wanted, String why, Duration lasting) {}
 
-    /** API versions that Kubernetes is going to drop, and that a server was asked for. */
+    /** Deprecated API versions that clients have requested from a server. */
     record RequestedApis(List<RequestedApi> apis) implements ProbeDetails {
         public RequestedApis {
             apis = List.copyOf(apis);
@@ -192,15 +191,15 @@ public sealed interface ProbeDetails {
     }
 
     /**
-     * One of them.
+     * A deprecated API version of one resource.
      *
      * @param groupVersion "flowcontrol.apiserver.k8s.io/v1beta3"; of the core group "v1"
      * @param resource "flowschemas"
-     * @param removedRelease the first that does not serve it, "1.32"
+     * @param removedRelease the first Kubernetes release without it, "1.32"
      */
     record RequestedApi(String groupVersion, String resource, String removedRelease) {}
 
-    /** Admission webhooks that nobody answers, or Pods of one node alone. */
+    /** Admission webhooks that have no ready endpoint, or endpoints on only one node. */
     record Webhooks(List<Webhook> webhooks) implements ProbeDetails {
         public Webhooks {
             webhooks = List.copyOf(webhooks);
@@ -208,12 +207,12 @@ public sealed interface ProbeDetails {
     }
 
     /**
-     * One without which the API refuses what it is asked about.
+     * A webhook whose failure makes the API server reject matching requests.
      *
      * @param configuration "validatingwebhookconfiguration/policies", as kubectl takes it
      * @param service "policies/webhook"
-     * @param onlyNode whose Pods alone answer; empty: the service has no ready endpoint
-     * @param askedAboutSystemPods about new ones, in kube-system
+     * @param onlyNode the node with all ready endpoints; empty if there is no ready endpoint
+     * @param askedAboutSystemPods the webhook matches new Pods in kube-system
      */
     record Webhook(
             String configuration,
@@ -222,7 +221,7 @@ public sealed interface ProbeDetails {
             String onlyNode,
             boolean askedAboutSystemPods) {}
 
-    /** Helm charts that K3s brings, as far as the cluster has them. */
+    /** The Helm charts packaged with K3s that are installed in the cluster. */
     record PackagedCharts(List<PackagedChart> charts) implements ProbeDetails {
         public PackagedCharts {
             charts = List.copyOf(charts);
@@ -230,13 +229,13 @@ public sealed interface ProbeDetails {
     }
 
     /**
-     * One of them.
+     * A packaged Helm chart.
      *
-     * @param ownValues the cluster gives it some
+     * @param ownValues the cluster overrides values of the chart
      */
     record PackagedChart(String name, boolean ownValues) {}
 
-    /** What would hold up whoever drains a node now. */
+    /** The Pods that would block a drain of a node now. */
     record HeldPods(List<HeldPod> pods) implements ProbeDetails {
         public HeldPods {
             pods = List.copyOf(pods);
@@ -244,13 +243,13 @@ public sealed interface ProbeDetails {
     }
 
     /**
-     * A Pod that is not evicted now, or should not be.
+     * A Pod that cannot or should not be evicted now.
      *
      * @param pod "shop/db-0"
-     * @param budget its PodDisruptionBudget, which lets none go; empty: no controller would start
-     *     the Pod anew
-     * @param wanted how many healthy Pods the budget wants
-     * @param pods how many it is about
+     * @param budget the PodDisruptionBudget that allows no eviction; empty if no controller would
+     *     re-create the Pod
+     * @param wanted how many healthy Pods the budget requires
+     * @param pods how many Pods the budget selects
      */
     record HeldPod(String pod, String budget, int wanted, int pods) {}
 
@@ -261,7 +260,7 @@ public sealed interface ProbeDetails {
         }
     }
 
-    /** The host has the virtual IP. */
+    /** Returns whether the host has the virtual IP. */
     default boolean holdsVirtualIp() {
         return this instanceof VirtualIp virtual && virtual.held();
     }

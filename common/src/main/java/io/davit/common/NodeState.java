@@ -1,6 +1,4 @@
-package io.davit.controller.model.observed;
-
-import io.davit.common.LabelsAndTaints;
+package io.davit.common;
 
 /**
  * A Kubernetes node, as a server tells it.
