@@ -3,6 +3,8 @@ package io.davit.common;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -10,13 +12,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarConstants;
 
 /**
- * Tar archives of plain files and nothing else, as POSIX.1-1988 (ustar) has them: any tar opens
- * what is written here, and only such an archive is read. A link, a directory, a device, a doubled
- * name, one that leads outside, an extension header, a wrong checksum or anything between and
- * behind the files is an error. What is written depends on the contents alone, without time and
- * user, and only what could have been written so is read: there is one archive of given files.
+ * The canonical tar format of bundles: regular files only, in POSIX.1-1988 (ustar), without times
+ * or owners. Any tar program opens these archives. The reader accepts only the exact bytes that the
+ * writer produces, so a given list of files has exactly one archive.
  */
 public final class StrictTar {
 
@@ -24,9 +26,10 @@ public final class StrictTar {
     public static final long LONGEST_FILE = (1L << 33) - 1;
 
     private static final int BLOCK = 512;
-    private static final int MOST_ENTRIES = 10_000;
+    private static final int MAX_ENTRIES = 10_000;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9.,+:~%_=/-]{0,99}");
-    private static final Pattern OCTAL = Pattern.compile("0*([0-7]{1,11})[ \\x00]");
+    private static final String DAMAGED =
+            "the file is not a tar archive of regular files (ustar), or it is damaged";
     private static final byte[] MAGIC = {'u', 's', 't', 'a', 'r', 0, '0', '0'};
 
     private StrictTar() {}
@@ -116,156 +119,97 @@ public final class StrictTar {
         }
     }
 
-    /** Reads an archive from its beginning to its end. */
+    /** Checks the raw headers and padding before {@link TarReader} interprets them. */
     public static final class Reader {
 
-        private final InputStream in;
+        private final PushbackInputStream in;
+        private final TarReader tar;
         private final Set<String> names = new HashSet<>();
-        private long left;
-        private int padding;
         private boolean ended;
 
         public Reader(InputStream in) {
-            this.in = in;
+            this.in = new PushbackInputStream(in, 2 * BLOCK);
+            this.tar = new TarReader(this.in, MAX_ENTRIES, Long.MAX_VALUE);
         }
 
         /**
-         * The next file, whose content is then {@link #content()}; what was not read of the one
-         * before is passed over. Empty at the end, behind which there is nothing.
+         * Moves to the next file, whose data is then {@link #content()}. Returns empty at the end.
          *
-         * @throws IOException if this is no such archive, or it is cut
+         * @throws IOException if the archive is truncated or not canonical
          */
         public Optional<Entry> next() throws IOException {
             if (ended) {
                 return Optional.empty();
             }
-            pass(left);
-            byte[] between = in.readNBytes(padding);
-            if (between.length < padding) {
-                throw new IOException("the archive is truncated");
+            if (!names.isEmpty()) {
+                content().transferTo(OutputStream.nullOutputStream());
             }
-            if (!isZero(between)) {
+            byte[] padding = read(padding(tar.entry().getSize()));
+            if (!isZero(padding)) {
                 throw new IOException("the archive has unexpected data between two files");
             }
-            byte[] header = block();
+            byte[] header = read(BLOCK);
             if (isZero(header)) {
-                if (!isZero(block()) || in.read() >= 0) {
+                if (!isZero(read(BLOCK)) || in.read() >= 0) {
                     throw new IOException("the archive has unexpected data after its end");
                 }
                 ended = true;
-                left = 0;
-                padding = 0;
                 return Optional.empty();
             }
-            Entry entry = entry(header);
+            Entry entry = check(header);
             if (!names.add(entry.name())) {
                 throw new IOException("the archive contains " + entry.name() + " twice");
             }
-            if (names.size() > MOST_ENTRIES) {
-                throw new IOException("the archive has more than " + MOST_ENTRIES + " files");
-            }
-            left = entry.sizeBytes();
-            padding = padding(left);
+            in.unread(header);
+            in.unread(padding);
+            tar.next();
             return Optional.of(entry);
         }
 
-        /** The content of the file that {@link #next} gave; it ends with the file. */
+        /** Returns the content of the current file. */
         public InputStream content() {
-            return new Content();
+            return tar.content();
         }
 
-        /** Reads on, and does not skip: a stream that computes a digest must see all of it. */
-        private void pass(long bytes) throws IOException {
-            byte[] buffer = new byte[(int) Math.min(bytes, 64 * 1024)];
-            for (long open = bytes; open > 0; ) {
-                int n = in.read(buffer, 0, (int) Math.min(buffer.length, open));
-                if (n < 0) {
-                    throw new IOException("the archive is truncated");
-                }
-                open -= n;
-            }
-        }
-
-        private byte[] block() throws IOException {
-            byte[] block = in.readNBytes(BLOCK);
-            if (block.length < BLOCK) {
+        private byte[] read(int length) throws IOException {
+            byte[] bytes = in.readNBytes(length);
+            if (bytes.length < length) {
                 throw new IOException("the archive is truncated");
             }
-            return block;
+            return bytes;
         }
 
-        private static Entry entry(byte[] header) throws IOException {
+        private static Entry check(byte[] header) throws IOException {
+            TarArchiveEntry entry;
+            try {
+                entry = new TarArchiveEntry(header);
+            } catch (IllegalArgumentException | UncheckedIOException e) {
+                throw new IOException(DAMAGED, e);
+            }
             if (!Arrays.equals(header, 257, 257 + MAGIC.length, MAGIC, 0, MAGIC.length)
-                    || number(header, 148, 8) != checksum(header)) {
-                throw new IOException(
-                        "the file is not a tar archive of regular files (ustar), or it is damaged");
+                    || !entry.isCheckSumOK()
+                    || entry.getSize() > LONGEST_FILE) {
+                throw new IOException(DAMAGED);
             }
-            String name = text(header, 0, 100);
-            if (!isName(name) || header[345] != 0) {
-                throw new IOException(
-                        "the archive has an entry with the invalid name " + Names.printable(name));
-            }
-            if (header[156] != '0' || header[157] != 0) {
+            String name = Names.printable(entry.getName());
+            if (entry.getLinkFlag() != TarConstants.LF_NORMAL || !entry.getLinkName().isEmpty()) {
                 throw new IOException("the archive entry " + name + " is not a regular file");
             }
-            if ((number(header, 100, 8) & 07000) != 0) {
+            if (!isName(entry.getName()) || header[345] != 0) { // 345: the name's prefix
+                throw new IOException("the archive has an entry with the invalid name " + name);
+            }
+            if ((entry.getMode() & 07000) != 0) {
                 throw new IOException("the archive entry " + name + " is setuid, setgid or sticky");
             }
-            long sizeBytes = number(header, 124, 12);
-            if (!Arrays.equals(header, Writer.header(name, sizeBytes))) {
+            if (!Arrays.equals(header, Writer.header(entry.getName(), entry.getSize()))) {
                 throw new IOException(
                         "the header of the archive entry " + name + " has unexpected fields");
             }
-            return new Entry(name, sizeBytes);
+            return new Entry(entry.getName(), entry.getSize());
         }
 
-        private static String text(byte[] header, int offset, int length) {
-            int end = offset;
-            while (end < offset + length && header[end] != 0) {
-                end++;
-            }
-            return new String(header, offset, end - offset, StandardCharsets.ISO_8859_1);
-        }
-
-        private static long number(byte[] header, int offset, int length) throws IOException {
-            var octal =
-                    OCTAL.matcher(new String(header, offset, length, StandardCharsets.ISO_8859_1));
-            if (!octal.lookingAt()) {
-                throw new IOException(
-                        "the file is not a tar archive of regular files (ustar), or it is damaged");
-            }
-            return Long.parseLong(octal.group(1), 8);
-        }
-
-        private static boolean isZero(byte[] block) {
-            for (byte b : block) {
-                if (b != 0) {
-                    return false;
-                }
-            }
-            return true;
-        }
-
-        private final class Content extends InputStream {
-
-            @Override
-            public int read() throws IOException {
-                byte[] one = new byte[1];
-                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-            }
-
-            @Override
-            public int read(byte[] buffer, int offset, int length) throws IOException {
-                if (left == 0) {
-                    return length == 0 ? 0 : -1;
-                }
-                int n = in.read(buffer, offset, (int) Math.min(length, left));
-                if (n < 0) {
-                    throw new IOException("the archive is truncated");
-                }
-                left -= n;
-                return n;
-            }
+        private static boolean isZero(byte[] bytes) {
+            return Arrays.equals(bytes, new byte[bytes.length]);
         }
     }
 

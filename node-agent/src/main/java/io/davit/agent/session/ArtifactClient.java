@@ -2,6 +2,7 @@ package io.davit.agent.session;
 
 import io.davit.agent.link.Failures;
 import io.davit.agent.step.context.ArtifactSource;
+import io.davit.common.ChunkedInputStream;
 import io.davit.proto.agent.v1.AgentGatewayGrpc;
 import io.davit.proto.agent.v1.ArtifactChunk;
 import io.davit.proto.agent.v1.FetchArtifactRequest;
@@ -54,7 +55,7 @@ final class ArtifactClient implements ArtifactSource {
         record End(Status status) implements Event {}
     }
 
-    private static final class ChunkStream extends InputStream {
+    private static final class ChunkStream extends ChunkedInputStream {
 
         private final ClientCall<FetchArtifactRequest, ArtifactChunk> call;
         private final Duration longestSilence;
@@ -99,12 +100,6 @@ final class ArtifactClient implements ArtifactSource {
             if (!events.offer(event)) {
                 call.cancel("more chunks than asked for", null);
             }
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

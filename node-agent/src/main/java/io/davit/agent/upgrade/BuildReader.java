@@ -1,34 +1,27 @@
 package io.davit.agent.upgrade;
 
-import io.davit.agent.step.download.BoundedStream;
-import io.davit.agent.step.download.TarEntries;
 import io.davit.agent.system.FileDigest;
 import io.davit.common.AtomicFiles;
 import io.davit.common.DavitVersion;
 import io.davit.common.Digests;
 import io.davit.common.Names;
-import java.io.BufferedInputStream;
+import io.davit.common.TarReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /**
  * Unpacks a build of the agent and holds it to its own list of contents.
@@ -69,14 +62,10 @@ final class BuildReader {
     static void unpack(Path archive, Path into) throws IOException {
         var directories = new LinkedHashMap<Path, FileTime>();
         var names = new TreeSet<String>();
-        try (var file = new BufferedInputStream(Files.newInputStream(archive), 128 * 1024);
-                var bounded =
-                        new BoundedStream(new GZIPInputStream(file, 128 * 1024), LONGEST_WHOLE);
-                var tar = new TarArchiveInputStream(bounded)) {
-            for (TarArchiveEntry entry = tar.getNextEntry();
-                    entry != null;
-                    entry = tar.getNextEntry()) {
-                String name = name(entry);
+        try (var tar = TarReader.gzip(archive, MOST_ENTRIES, LONGEST_WHOLE)) {
+            while (tar.next()) {
+                TarArchiveEntry entry = tar.entry();
+                String name = name(tar);
                 if (name.isEmpty()) {
                     directories.put(into, entry.getLastModifiedTime());
                     continue;
@@ -84,19 +73,14 @@ final class BuildReader {
                 if (!names.add(name)) {
                     throw new IOException("the archive contains " + name + " twice");
                 }
-                if (names.size() > MOST_ENTRIES) {
-                    throw new IOException("the archive has more than " + MOST_ENTRIES + " entries");
-                }
-                Path target = into.resolve(name).normalize();
-                if (!target.startsWith(into)) {
-                    throw new IOException(
-                            "the entry " + Names.printable(name) + " points outside the archive");
-                }
+                Path target = into.resolve(name);
                 if (entry.isDirectory()) {
                     Files.createDirectories(target);
                     directories.put(target, entry.getLastModifiedTime());
                 } else {
-                    file(entry, tar, target);
+                    Files.createDirectories(target.getParent());
+                    tar.extract(target, (entry.getMode() & 0100) != 0 ? 0755 : 0644);
+                    Files.setLastModifiedTime(target, entry.getLastModifiedTime());
                 }
             }
         }
@@ -106,29 +90,20 @@ final class BuildReader {
         }
     }
 
-    private static String name(TarArchiveEntry entry) throws IOException {
-        String name = entry.getName().replaceFirst("^\\./", "").replaceFirst("/$", "");
-        // a link whose name ends with a slash says of itself that it is a directory
-        if (TarEntries.isSpecial(entry) || !(entry.isDirectory() || entry.isFile())) {
+    private static String name(TarReader tar) throws IOException {
+        String name = tar.entry().getName().replaceFirst("^\\./", "").replaceFirst("/$", "");
+        if (!tar.isRegularFile() && !tar.isDirectory()) {
             throw new IOException(
                     "the entry %s is neither a regular file nor a directory"
                             .formatted(Names.printable(name)));
         }
-        if (TarEntries.hasSetId(entry)) {
-            throw new IOException(
-                    "the entry %s is setuid or setgid".formatted(Names.printable(name)));
-        }
+        tar.requireSafe(name, LONGEST_MEMBER);
         boolean known =
-                entry.isDirectory()
+                tar.isDirectory()
                         ? name.isEmpty() || name.equals(".") || DIRECTORY.matcher(name).matches()
                         : FILE.matcher(name).matches();
         if (!known) {
             throw new IOException("the archive has an unexpected entry: " + safe(name));
-        }
-        if (entry.getSize() > LONGEST_MEMBER) {
-            throw new IOException(
-                    "the entry %s has %d bytes; the limit is %d"
-                            .formatted(name, entry.getSize(), LONGEST_MEMBER));
         }
         return name.equals(".") ? "" : name;
     }
@@ -136,22 +111,6 @@ final class BuildReader {
     private static String safe(String name) {
         String shown = name.replaceAll("[^A-Za-z0-9._/+-]", "?");
         return shown.length() > 100 ? shown.substring(0, 100) + "…" : shown;
-    }
-
-    private static void file(TarArchiveEntry entry, TarArchiveInputStream tar, Path target)
-            throws IOException {
-        Files.createDirectories(target.getParent());
-        try (var out =
-                Files.newOutputStream(
-                        target,
-                        StandardOpenOption.CREATE_NEW,
-                        StandardOpenOption.WRITE,
-                        LinkOption.NOFOLLOW_LINKS)) {
-            tar.transferTo(out);
-        }
-        Files.setPosixFilePermissions(
-                target, AtomicFiles.permissions((entry.getMode() & 0100) != 0 ? 0755 : 0644));
-        Files.setLastModifiedTime(target, entry.getLastModifiedTime());
     }
 
     /**
@@ -176,11 +135,11 @@ final class BuildReader {
         }
         var there = files(tree);
         there.remove(SUMS);
-        if (!there.keySet().equals(wanted.keySet())) {
-            var difference = new TreeSet<>(there.keySet());
+        if (!there.equals(wanted.keySet())) {
+            var difference = new TreeSet<>(there);
             difference.removeAll(wanted.keySet());
             var missing = new TreeSet<>(wanted.keySet());
-            missing.removeAll(there.keySet());
+            missing.removeAll(there);
             throw new IOException(
                     "the files differ from the list in SHA256SUMS: "
                             + Stream.concat(
@@ -222,19 +181,11 @@ final class BuildReader {
     }
 
     /** Names of all that is no directory; a package has links among its legal notices. */
-    private static Map<String, Path> files(Path tree) throws IOException {
-        var files = new TreeMap<String, Path>();
-        try {
-            Files.walkFileTree(
-                    tree,
-                    new SimpleFileVisitor<>() {
-                        @Override
-                        public FileVisitResult visitFile(
-                                Path file, BasicFileAttributes attributes) {
-                            files.put(tree.relativize(file).toString(), file);
-                            return FileVisitResult.CONTINUE;
-                        }
-                    });
+    private static Set<String> files(Path tree) throws IOException {
+        var files = new TreeSet<String>();
+        try (Stream<Path> found =
+                Files.find(tree, Integer.MAX_VALUE, (_, it) -> !it.isDirectory())) {
+            found.forEach(file -> files.add(tree.relativize(file).toString()));
         } catch (UncheckedIOException e) {
             throw new IOException("cannot read the archive: " + e.getMessage(), e);
         }

@@ -3,10 +3,10 @@ package io.davit.controller.backup.archive;
 import io.davit.common.AtomicFiles;
 import io.davit.common.Secret;
 import io.davit.common.SizeLimit;
+import io.davit.common.TarReader;
 import io.davit.controller.state.files.NewFile;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,7 +16,6 @@ import java.security.SecureRandom;
 import java.util.Date;
 import java.util.List;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.bouncycastle.bcpg.HashAlgorithmTags;
 import org.bouncycastle.bcpg.SymmetricKeyAlgorithmTags;
@@ -194,15 +193,13 @@ final class BackupFile {
             opened = true;
             // the outermost stream is read to its end, since only then can its protection be
             // checked
-            var content = new FilterInputStream(literal.getInputStream()) {};
-            var tar = new TarArchiveInputStream(content);
-            for (TarArchiveEntry entry = tar.getNextEntry();
-                    entry != null;
-                    entry = tar.getNextEntry()) {
-                if (!entry.isFile()) {
+            InputStream content = literal.getInputStream();
+            var tar = entries(content);
+            while (tar.next()) {
+                if (!tar.isRegularFile()) {
                     throw new IOException("it contains an entry that is not a regular file");
                 }
-                visitor.entry(entry.getName(), tar);
+                visitor.entry(tar.entry().getName(), tar.content());
             }
             content.transferTo(OutputStream.nullOutputStream());
             clear.transferTo(OutputStream.nullOutputStream());
@@ -231,15 +228,20 @@ final class BackupFile {
         try {
             var objects = new JcaPGPObjectFactory(clear(encryptedData(file), passphrase));
             if (objects.nextObject() instanceof PGPLiteralData literal) {
-                var tar = new TarArchiveInputStream(literal.getInputStream());
-                if (tar.getNextEntry() != null) {
-                    return new SizeLimit(most).readText(tar, "the manifest");
+                var tar = entries(literal.getInputStream());
+                if (tar.next()) {
+                    return new SizeLimit(most).readText(tar.content(), "the manifest");
                 }
             }
             throw new IOException("it contains no files");
         } catch (PGPException | RuntimeException e) {
             throw new IOException("it cannot be decrypted with this passphrase", e);
         }
+    }
+
+    /** A backup is not compressed, so the size of its file already limits the archive. */
+    private static TarReader entries(InputStream archive) {
+        return new TarReader(archive, Integer.MAX_VALUE, Long.MAX_VALUE);
     }
 
     private static PGPPBEEncryptedData encryptedData(InputStream in) throws IOException {

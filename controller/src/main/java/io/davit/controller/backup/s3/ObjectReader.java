@@ -1,14 +1,14 @@
 package io.davit.controller.backup.s3;
 
+import io.davit.common.ChunkedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** Reads an object by pieces, so that a connection that breaks costs one of them. */
-final class ObjectReader extends InputStream {
+final class ObjectReader extends ChunkedInputStream {
 
     /** Who only looks what it is needs no more. */
     private static final int FIRST = 64 << 10;
@@ -27,11 +27,6 @@ final class ObjectReader extends InputStream {
     ObjectReader(Requests requests, String key) {
         this.requests = requests;
         this.key = key;
-    }
-
-    @Override
-    public int read() throws IOException {
-        return isAtEnd() ? -1 : piece[next++] & 0xff;
     }
 
     @Override

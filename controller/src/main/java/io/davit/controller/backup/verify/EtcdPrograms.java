@@ -1,15 +1,10 @@
 package io.davit.controller.backup.verify;
 
-import io.davit.common.AtomicFiles;
+import io.davit.common.TarReader;
 import io.davit.controller.cluster.snapshot.Snapshot;
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
-import java.util.zip.GZIPInputStream;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /** Has etcd's release for this machine, in the version that a snapshot was taken with. */
 @FunctionalInterface
@@ -32,16 +27,11 @@ public interface EtcdPrograms {
 
     /** Unpacks the programs of an archive. */
     static void unpack(Path archive, Path folder) throws IOException {
-        try (var in = new BufferedInputStream(Files.newInputStream(archive));
-                var tar = new TarArchiveInputStream(new GZIPInputStream(in))) {
-            for (TarArchiveEntry entry = tar.getNextEntry();
-                    entry != null;
-                    entry = tar.getNextEntry()) {
-                String name = entry.getName().replaceFirst(".*/", "");
-                if (entry.isFile() && NAMES.contains(name)) {
-                    Path program = folder.resolve(name);
-                    Files.copy(tar, program);
-                    Files.setPosixFilePermissions(program, AtomicFiles.permissions(0700));
+        try (var tar = TarReader.gzip(archive, 10_000, 2048L << 20)) {
+            while (tar.next()) {
+                String name = tar.entry().getName().replaceFirst(".*/", "");
+                if (tar.isRegularFile() && NAMES.contains(name)) {
+                    tar.extract(folder.resolve(name), 0700);
                 }
             }
         }

@@ -4,14 +4,11 @@ import io.davit.common.DavitVersion;
 import io.davit.common.Digests;
 import io.davit.common.Names;
 import io.davit.common.SizeLimit;
-import java.io.BufferedInputStream;
+import io.davit.common.TarReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.zip.GZIPInputStream;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /**
  * Reads from an archive what it is: its version, its build, and for which machines its Java runtime
@@ -30,7 +27,6 @@ final class PackageReader {
     private String version = "";
     private String sums = "";
     private String arch = "";
-    private long read;
 
     private PackageReader() {}
 
@@ -41,19 +37,9 @@ final class PackageReader {
      */
     static AgentPackage read(Path file, boolean own) throws IOException {
         var reader = new PackageReader();
-        try (var in = new BufferedInputStream(Files.newInputStream(file), 128 * 1024);
-                var tar = new TarArchiveInputStream(new GZIPInputStream(in, 128 * 1024))) {
-            int entries = 0;
-            for (TarArchiveEntry entry = tar.getNextEntry();
-                    entry != null;
-                    entry = tar.getNextEntry()) {
-                reader.read += entry.getSize();
-                if (++entries > MOST_ENTRIES || reader.read > LONGEST_WHOLE) {
-                    throw new IOException(
-                            "it has more than %d files or %d MiB, which is too large for an agent package"
-                                    .formatted(MOST_ENTRIES, LONGEST_WHOLE >> 20));
-                }
-                reader.take(entry.getName().replaceFirst("^\\./", ""), tar);
+        try (var tar = TarReader.gzip(file, MOST_ENTRIES, LONGEST_WHOLE)) {
+            while (tar.next()) {
+                reader.take(tar.entry().getName().replaceFirst("^\\./", ""), tar.content());
             }
         }
         return reader.is(file, own);

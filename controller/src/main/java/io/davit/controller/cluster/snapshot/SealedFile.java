@@ -1,6 +1,7 @@
 package io.davit.controller.cluster.snapshot;
 
 import io.davit.common.AtomicFiles;
+import io.davit.common.ChunkedInputStream;
 import io.davit.common.Secret;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -151,7 +152,7 @@ final class SealedFile {
         return new Reader(in, path, key, name);
     }
 
-    private static final class Reader extends InputStream {
+    private static final class Reader extends ChunkedInputStream {
 
         private final InputStream in;
         private final Path path;
@@ -172,12 +173,6 @@ final class SealedFile {
             this.key = key;
             this.name = name;
             this.next = in.readNBytes(CHUNK + TAG);
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override

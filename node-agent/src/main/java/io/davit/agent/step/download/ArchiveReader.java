@@ -1,23 +1,16 @@
 package io.davit.agent.step.download;
 
 import io.davit.agent.profile.Artifact.Member;
-import io.davit.common.Names;
-import java.io.BufferedInputStream;
+import io.davit.common.TarReader;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /**
  * Takes known members out of a tar.gz, by name. An archive with an absolute name or a name with
@@ -48,20 +41,11 @@ final class ArchiveReader {
      */
     void unpack(Path archive, Path into) throws IOException {
         Set<String> found = new HashSet<>();
-        try (var file = new BufferedInputStream(Files.newInputStream(archive), 128 * 1024);
-                var bounded =
-                        new BoundedStream(new GZIPInputStream(file, 128 * 1024), LONGEST_WHOLE);
-                var tar = new TarArchiveInputStream(bounded)) {
-            int entries = 0;
-            for (TarArchiveEntry entry = tar.getNextEntry();
-                    entry != null;
-                    entry = tar.getNextEntry()) {
-                if (++entries > MOST_ENTRIES) {
-                    throw new IOException("the archive has more than " + MOST_ENTRIES + " entries");
-                }
-                Optional<Member> member = wanted(entry.getName());
+        try (var tar = TarReader.gzip(archive, MOST_ENTRIES, LONGEST_WHOLE)) {
+            while (tar.next()) {
+                Optional<Member> member = wanted(tar.entry().getName());
                 if (member.isPresent()) {
-                    take(entry, member.get(), tar, into, found);
+                    take(tar, member.get().fileName(), into, found);
                 }
             }
         }
@@ -72,11 +56,7 @@ final class ArchiveReader {
         }
     }
 
-    private Optional<Member> wanted(String name) throws IOException {
-        if (name.startsWith("/") || List.of(name.split("/", -1)).contains("..")) {
-            throw new IOException(
-                    "the entry " + Names.printable(name) + " points outside the archive");
-        }
+    private Optional<Member> wanted(String name) {
         var matcher = ONE_DIRECTORY_DEEP.matcher(name);
         if (!matcher.matches()) {
             return Optional.empty();
@@ -85,42 +65,16 @@ final class ArchiveReader {
         return members.stream().filter(member -> member.fileName().equals(last)).findFirst();
     }
 
-    private void take(
-            TarArchiveEntry entry,
-            Member member,
-            TarArchiveInputStream tar,
-            Path into,
-            Set<String> found)
-            throws IOException {
-        String name = member.fileName();
-        if (!TarEntries.isPlainFile(entry)) {
+    private void take(TarReader tar, String name, Path into, Set<String> found) throws IOException {
+        if (!tar.isRegularFile()) {
             throw new IOException("the entry " + name + " is not a regular file");
         }
-        if (TarEntries.hasSetId(entry)) {
-            throw new IOException("the entry " + name + " is setuid or setgid");
-        }
-        if (entry.getSize() > longestMember) {
-            throw new IOException(
-                    "the entry %s has %d bytes; the limit is %d"
-                            .formatted(name, entry.getSize(), longestMember));
-        }
+        tar.requireSafe(name, longestMember);
         if (!found.add(name)) {
             throw new IOException("the archive contains " + name + " twice");
         }
-        Path target = into.resolve(name).normalize();
-        if (!target.startsWith(into)) {
-            throw new IOException(
-                    "the entry " + Names.printable(name) + " points outside the archive");
-        }
-        try (var out =
-                Files.newOutputStream(
-                        target,
-                        StandardOpenOption.CREATE_NEW,
-                        StandardOpenOption.WRITE,
-                        LinkOption.NOFOLLOW_LINKS)) {
-            tar.transferTo(out);
-        }
-        Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Path target = into.resolve(name);
+        tar.extract(target, 0755);
         try (var channel = FileChannel.open(target, StandardOpenOption.WRITE)) {
             channel.force(true);
         }
