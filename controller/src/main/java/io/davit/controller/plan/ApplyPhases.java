@@ -12,6 +12,7 @@ import io.davit.controller.plan.membership.Removals;
 import io.davit.controller.plan.rollout.EtcdUpgradeRules;
 import io.davit.controller.plan.rollout.K3sUpgradeRules;
 import io.davit.controller.plan.rollout.LaterVersions;
+import io.davit.controller.plan.rollout.SystemWorkloads;
 import io.davit.controller.plan.rollout.Upgrade;
 import io.davit.controller.plan.rollout.UpgradeOutline;
 import io.davit.controller.plan.rollout.UpgradePause;
@@ -70,7 +71,8 @@ final class ApplyPhases {
             uninstallRemovedRoles(removals);
             revokeOldCredentials(cluster, rotation);
             releaseForceRemovedHosts(removals);
-            pauseBeforeNextVersion(cluster);
+            pauseBetweenVersions(cluster);
+            stopIfWorkerWentOffline();
         }
         checkDiskSpace(current);
         summarizeUpgrade(current);
@@ -208,7 +210,7 @@ final class ApplyPhases {
     }
 
     private void awaitSystemWorkloads(PlanContext cluster) {
-        Upgrade.settle(cluster, input.observed().lackingWorkloads(), plan);
+        SystemWorkloads.await(cluster, input, plan);
     }
 
     /** Also releases a former virtual IP, and checks that the leaving hosts can stop safely. */
@@ -247,10 +249,13 @@ final class ApplyPhases {
         removals.forgetGivenUp();
     }
 
-    private void pauseBeforeNextVersion(PlanContext cluster) {
-        if (!input.spec().next().isEmpty()) {
-            UpgradePause.beforeNextVersion(cluster.spec(), plan.steps()).ifPresent(plan::add);
-        }
+    private void pauseBetweenVersions(PlanContext cluster) {
+        boolean more = input.rollout().hasNextVersion() || !input.spec().next().isEmpty();
+        UpgradePause.betweenVersions(cluster, more, plan);
+    }
+
+    private void stopIfWorkerWentOffline() {
+        Upgrade.checkCurrentBatch(input.rollout(), plan);
     }
 
     private void checkDiskSpace(PlanContext cluster) {

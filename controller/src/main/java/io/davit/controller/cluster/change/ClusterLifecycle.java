@@ -251,7 +251,7 @@ public final class ClusterLifecycle {
                                 RestorableSnapshot.againstOlderVersions(desired, approval),
                                 List.of(),
                                 warnings(request, desired, approval));
-        plan = operations.withOwedPause(plan, desired.spec().cluster(), approval);
+
         return preflight.look(
                 plan.with(checks.refusals(plan), List.of(), List.of()),
                 desired.spec(),

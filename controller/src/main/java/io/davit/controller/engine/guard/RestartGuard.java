@@ -62,37 +62,20 @@ public final class RestartGuard {
         this.agents = agents;
     }
 
-    public static boolean guards(Step step) {
-        if (step.work() instanceof Reboot) {
-            return true;
-        }
-        if (step.work() instanceof RunAction action) {
-            return endsMembership(action);
-        }
-        boolean server = step.role().equals(Role.CONTROL_PLANE.text());
-        return step.work() instanceof EnsureService service
-                && !service.wholeCluster()
-                && (step.effect() == Effect.RESTART && !step.role().equals(Role.WORKER.text())
-                        || step.effect() == Effect.STOP && server);
-    }
-
-    private static boolean endsMembership(RunAction action) {
-        return action.action().equals("member-remove");
-    }
-
     /** Why the step must not be sent now; empty when it may. */
     public Optional<StepOutcome> forbids(AcceptedCluster cluster, Step step)
             throws InterruptedException {
-        if (step.work() instanceof RunAction action && endsMembership(action)) {
+        if (!step.isDisruptive()) {
+            return Optional.empty();
+        }
+        if (step.work() instanceof RunAction action) { // removes an etcd member
             return forbidsMembershipsEnd(
                     cluster, new HostId(action.args().getOrDefault("member", "")));
         }
         if (step.work() instanceof Reboot reboot) {
             return forbidsReboot(cluster, step.hostId().orElseThrow(), reboot.allowDowntime());
         }
-        if (!guards(step) || !(step.work() instanceof EnsureService service)) {
-            return Optional.empty();
-        }
+        var service = step.as(EnsureService.class).orElseThrow();
         if (step.effect() == Effect.STOP) {
             return forbidsLeaving(cluster, step.hostId().orElseThrow());
         }

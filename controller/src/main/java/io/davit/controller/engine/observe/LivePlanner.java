@@ -19,6 +19,7 @@ import io.davit.controller.model.spec.ValidSpec;
 import io.davit.controller.plan.Planner;
 import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanInput;
+import io.davit.controller.plan.context.RolloutProgress;
 import io.davit.controller.plan.context.RunningVersions;
 import io.davit.controller.plan.material.CredentialRotation;
 import io.davit.controller.plan.step.Approval;
@@ -89,10 +90,21 @@ public final class LivePlanner {
      */
     public Plan plan(ValidSpec spec, Bindings bindings, ClusterRecord record, Approval approval)
             throws InterruptedException {
+        return plan(spec, bindings, record, approval, RolloutProgress.NONE);
+    }
+
+    /** Plans the next round of a running operation. */
+    public Plan plan(
+            ValidSpec spec,
+            Bindings bindings,
+            ClusterRecord record,
+            Approval approval,
+            RolloutProgress rollout)
+            throws InterruptedException {
         return switch (approval.intent()) {
             case Intent.Snapshot snapshot -> snapshot(spec, bindings, record, approval, snapshot);
             case Intent.Reboot _ -> reboots(spec, bindings, record, approval);
-            default -> whole(spec, bindings, record, approval); // observes everything
+            default -> whole(spec, bindings, record, approval, rollout); // observes everything
         };
     }
 
@@ -131,7 +143,8 @@ public final class LivePlanner {
                 record,
                 etcd.readInto(hosts, members, READ_NODES),
                 Catalog.unknown("a reboot does not download artifacts", ""),
-                approval);
+                approval,
+                RolloutProgress.NONE);
     }
 
     /**
@@ -177,7 +190,12 @@ public final class LivePlanner {
                         Approval.of(false)));
     }
 
-    private Plan whole(ValidSpec spec, Bindings bindings, ClusterRecord record, Approval approval)
+    private Plan whole(
+            ValidSpec spec,
+            Bindings bindings,
+            ClusterRecord record,
+            Approval approval,
+            RolloutProgress rollout)
             throws InterruptedException {
         var seen = observe(spec, bindings);
         boolean built = record.firstServer() instanceof FirstServer.Started;
@@ -197,7 +215,7 @@ public final class LivePlanner {
                                 READ_NODES)
                         : hosts;
         observed = workloads.readInto(observed, spec.cluster(), servers(spec, bindings, record));
-        return plan(spec, bindings, record, observed, catalog(spec, observed), approval);
+        return plan(spec, bindings, record, observed, catalog(spec, observed), approval, rollout);
     }
 
     /**
@@ -221,7 +239,14 @@ public final class LivePlanner {
         if (spec.cluster().holdsWorkers()) {
             known = known.and(artifacts.known(spec.cluster().workerVersion(), etcdVersion, archs));
         }
-        return plan(spec, bindings, cluster.record(), observed, known, Approval.of(true));
+        return plan(
+                spec,
+                bindings,
+                cluster.record(),
+                observed,
+                known,
+                Approval.of(true),
+                RolloutProgress.NONE);
     }
 
     /** Also those that are to be servers no more: until they have left they can tell. */
@@ -246,7 +271,8 @@ public final class LivePlanner {
             ClusterRecord record,
             ObservedCluster observed,
             Catalog catalog,
-            Approval approval) {
+            Approval approval,
+            RolloutProgress rollout) {
         return planner.plan(
                 new PlanInput(
                         spec,
@@ -256,7 +282,8 @@ public final class LivePlanner {
                         catalog,
                         material.material(spec.cluster().name()),
                         timer.now(),
-                        approval));
+                        approval,
+                        rollout));
     }
 
     /** Returns the versions that the cluster's credentials have after this rotation. */

@@ -4,8 +4,6 @@ import io.davit.common.HostId;
 import io.davit.common.ProbeDetails.Workload;
 import io.davit.common.ProbeDetails.Workloads;
 import io.davit.controller.engine.operation.Cancellation;
-import io.davit.controller.engine.operation.StepRecord;
-import io.davit.controller.engine.operation.StepState;
 import io.davit.controller.engine.ports.Timer;
 import io.davit.controller.fleet.health.Watched;
 import io.davit.controller.fleet.session.Agents;
@@ -14,11 +12,8 @@ import io.davit.controller.fleet.session.StepOutcome;
 import io.davit.controller.model.observed.ObservedCluster;
 import io.davit.controller.model.spec.ClusterSpec;
 import io.davit.controller.plan.step.ControllerWork.AwaitSystemWorkloads;
-import io.davit.controller.plan.step.Plan;
 import io.davit.controller.plan.step.ProbeCall;
-import io.davit.controller.plan.step.Step;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -62,31 +57,6 @@ public final class SystemWorkloadReadings {
                                                 .map(Workload::name)
                                                 .collect(Collectors.toSet())))
                         .orElse(observed);
-    }
-
-    /**
-     * The plan with the wait that its operation has not come to the end of: what lacks Pods by now
-     * may do so by the upgrade.
-     *
-     * @param before the steps of the operation's last plan
-     */
-    public static Plan keepWait(Plan plan, List<StepRecord> before) {
-        var owed =
-                before.stream()
-                        .filter(it -> it.step().work() instanceof AwaitSystemWorkloads)
-                        .filter(it -> !it.state().well() && it.state() != StepState.BLOCKED)
-                        .map(StepRecord::step)
-                        .findFirst();
-        if (owed.isEmpty()) {
-            return plan;
-        }
-        Step wait = owed.get();
-        var steps = new ArrayList<>(plan.steps());
-        steps.replaceAll(it -> it.id().equals(wait.id()) ? it.doing(wait.work()) : it);
-        if (steps.stream().noneMatch(it -> it.id().equals(wait.id()))) {
-            steps.add(wait.after(steps.stream().map(Step::id).toList()));
-        }
-        return plan.withSteps(steps);
     }
 
     /** Ends well once nothing lacks Pods that did not before. */

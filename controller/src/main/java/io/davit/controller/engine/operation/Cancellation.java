@@ -1,18 +1,13 @@
 package io.davit.controller.engine.operation;
 
 import io.davit.controller.fleet.session.StepOutcome;
-import io.davit.controller.plan.step.AgentWork.RunAction;
-import io.davit.controller.plan.step.ControllerWork.AwaitTurn;
 import io.davit.controller.plan.step.Step;
+import io.davit.controller.plan.step.Trait;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 
 /** Asks that no further step starts, and that none waits on: for good, or for a while. */
 public final class Cancellation {
-
-    /** By which a server gets clients, and a node Pods, that were taken from them. */
-    private static final Set<String> GIVING_BACK = Set.of("lb-ready", "node-uncordon");
 
     private volatile boolean asked;
 
@@ -60,8 +55,7 @@ public final class Cancellation {
     }
 
     public static boolean givesBack(Step step) {
-        return step.work() instanceof AwaitTurn
-                || step.work() instanceof RunAction action && GIVING_BACK.contains(action.action());
+        return step.work().has(Trait.RESTORES_SERVICE);
     }
 
     /** Of a step that ends for it, in the words of the agents. */

@@ -2,12 +2,14 @@ package io.davit.controller.engine.operation;
 
 import io.davit.common.HostId;
 import io.davit.controller.model.spec.Role;
+import io.davit.controller.plan.step.Action;
 import io.davit.controller.plan.step.AgentWork;
 import io.davit.controller.plan.step.Bindings;
 import io.davit.controller.plan.step.ControllerWork;
 import io.davit.controller.plan.step.Effect;
 import io.davit.controller.plan.step.Plan;
 import io.davit.controller.plan.step.Step;
+import io.davit.controller.plan.step.Trait;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -89,19 +91,11 @@ public record Envelope(
     }
 
     private boolean holds(Step step) {
-        // to look at the clock, the virtual IP or Pods, or to pause, changes nothing on any host
-        boolean looks =
-                step.work() instanceof ControllerWork.AwaitVirtualIp
-                        || step.work() instanceof ControllerWork.AwaitSystemWorkloads
-                        || step.work() instanceof ControllerWork.Pause
-                        || step.work() instanceof ControllerWork.InWindow;
         return (effects.contains(effect(step, step.effect()))
+                        || step.work().has(Trait.READ_ONLY)
+                        || isImpliedBySpec(step)
                         || startsInstead(step)
-                        || letsIn(step)
-                        || labels(step)
-                        || endsDowngrade(step)
-                        || looks
-                        || saves(step))
+                        || letsIn(step))
                 && destructiveIds.containsAll(destructiveIds(step));
     }
 
@@ -115,32 +109,15 @@ public record Envelope(
      * whether it would be.
      */
     private boolean letsIn(Step step) {
-        return step.work() instanceof AgentWork.RunAction action
-                && action.action().equals("node-forget-password")
+        return step.runs(Action.NODE_FORGET_PASSWORD)
                 && effects.contains(
                         effect(step.about(step.host(), Role.WORKER.text()), Effect.START));
     }
 
-    /**
-     * Labels and taints of the approved spec's own hosts: they are that spec's, and whether they
-     * are owed may be told only once a server answers again.
-     */
-    private boolean labels(Step step) {
-        return step.work() instanceof AgentWork.RunAction action
-                && action.action().equals("node-label")
+    private boolean isImpliedBySpec(Step step) {
+        return step.work().has(Trait.IMPLIED_BY_SPEC)
                 && step.effect() == Effect.NONE
-                && bindings.containsKey(step.host());
-    }
-
-    /** It leaves etcd with the approved version, and only members that run that can tell of it. */
-    private static boolean endsDowngrade(Step step) {
-        return step.work() instanceof AgentWork.RunAction it
-                && it.action().equals("downgrade-cancel");
-    }
-
-    /** A snapshot changes nothing, and any member may give it that is there when it is due. */
-    private boolean saves(Step step) {
-        return step.work() instanceof AgentWork.StoreBlob && bindings.containsKey(step.host());
+                && (step.host().isEmpty() || bindings.containsKey(step.host()));
     }
 
     private static String effect(Step step, Effect effect) {

@@ -13,8 +13,8 @@ import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.ControllerWork.MarkEtcdRestored;
 import io.davit.controller.plan.step.Plan;
 import io.davit.controller.plan.step.Step;
+import io.davit.controller.plan.step.Trait;
 import java.util.List;
-import java.util.function.Predicate;
 
 /**
  * Asks the cluster itself about a plan that somebody wants to begin.
@@ -62,8 +62,8 @@ public final class Preflight {
             throws InterruptedException {
         boolean brings =
                 !spec.next().isEmpty() || plan.steps().stream().anyMatch(Preflight::bringsK3s);
-        var drained = drained(plan, Preflight::stopsAtHeldPods);
-        var forced = drained(plan, Preflight::deletesHeldPods);
+        var drained = drained(plan, false);
+        var forced = drained(plan, true);
         boolean checks = plan.steps().stream().anyMatch(TurnGate::isCheck);
         lookAtOlderVersions(plan, findings);
         if (!brings && !checks && drained.isEmpty() && forced.isEmpty()) {
@@ -98,16 +98,6 @@ public final class Preflight {
         }
     }
 
-    private static boolean stopsAtHeldPods(RunAction it) {
-        return it.action().equals("node-drain") && "false".equals(it.args().get("force"))
-                || it.action().equals("node-evict") && "stop".equals(it.args().get("on-blocked"));
-    }
-
-    private static boolean deletesHeldPods(RunAction it) {
-        return it.action().equals("node-drain") && "true".equals(it.args().get("force"))
-                || it.action().equals("node-evict") && "force".equals(it.args().get("on-blocked"));
-    }
-
     /** A restore says itself what goes back. */
     private static void lookAtOlderVersions(Plan plan, Findings findings) {
         if (plan.steps().stream().anyMatch(it -> it.work() instanceof MarkEtcdRestored)) {
@@ -132,11 +122,15 @@ public final class Preflight {
                 && it.artifact().equals(K3S);
     }
 
-    /** The nodes that are drained in this way. */
-    private static List<String> drained(Plan plan, Predicate<RunAction> how) {
+    /** Returns the nodes that are drained with force, or without it. */
+    private static List<String> drained(Plan plan, boolean force) {
         return plan.steps().stream()
-                .filter(step -> step.work() instanceof RunAction it && how.test(it))
-                .map(step -> ((RunAction) step.work()).args().getOrDefault("name", ""))
+                .filter(step -> step.work().has(Trait.EVICTS_PODS))
+                .map(step -> step.as(RunAction.class).orElseThrow().args())
+                .filter(args ->
+                        String.valueOf(force).equals(args.get("force"))
+                                || (force ? "force" : "stop").equals(args.get("on-blocked")))
+                .map(args -> args.getOrDefault("name", ""))
                 .distinct()
                 .sorted()
                 .toList();

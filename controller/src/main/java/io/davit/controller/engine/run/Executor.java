@@ -2,11 +2,11 @@ package io.davit.controller.engine.run;
 
 import io.davit.controller.engine.guard.RestartGuard;
 import io.davit.controller.engine.observe.LivePlanner;
-import io.davit.controller.engine.observe.SystemWorkloadReadings;
 import io.davit.controller.engine.operation.Cancellation;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.engine.operation.OperationStore;
+import io.davit.controller.engine.operation.StepProgress;
 import io.davit.controller.engine.operation.StepRecord;
 import io.davit.controller.engine.operation.StepState;
 import io.davit.controller.engine.ports.ClusterStore;
@@ -18,16 +18,7 @@ import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.Epoch;
 import io.davit.controller.model.spec.ClusterSpec.HostSpec;
 import io.davit.controller.plan.step.AgentWork;
-import io.davit.controller.plan.step.AgentWork.AwaitHealthy;
 import io.davit.controller.plan.step.Blocker;
-import io.davit.controller.plan.step.ControllerWork;
-import io.davit.controller.plan.step.ControllerWork.AwaitBoot;
-import io.davit.controller.plan.step.ControllerWork.AwaitProbe;
-import io.davit.controller.plan.step.ControllerWork.AwaitTurn;
-import io.davit.controller.plan.step.ControllerWork.AwaitVirtualIp;
-import io.davit.controller.plan.step.ControllerWork.MayLeave;
-import io.davit.controller.plan.step.ControllerWork.MayReboot;
-import io.davit.controller.plan.step.ControllerWork.MayRestart;
 import io.davit.controller.plan.step.ControllerWork.Pause;
 import io.davit.controller.plan.step.Plan;
 import io.davit.controller.plan.step.Step;
@@ -117,6 +108,7 @@ public final class Executor {
         long sequence = services.epoch().nextOperationSequence();
         var repeats = new Repeats();
         int stalled = 0;
+        storePendingPause(feed);
         if (afterRestart) {
             pauseAgain(feed, cancellation);
         }
@@ -152,7 +144,9 @@ public final class Executor {
             }
             var round = feed.operation().nextRound();
             feed.planned(round, plan.steps().stream().map(step -> named(step, round)).toList());
+            storePendingPause(feed);
             new GraphRun(plan, cluster, feed, services, cancellation, sequence).run();
+            storePendingPause(feed);
 
             var steps = feed.steps();
             var causes = causes(steps, StepState.FAILED, StepState.BLOCKED);
@@ -164,7 +158,7 @@ public final class Executor {
                 return end(feed, OperationState.PAUSED, List.of(closed.get()));
             }
             repeats.remember(steps);
-            stalled = steps.stream().anyMatch(Executor::bringsOn) ? 0 : stalled + 1;
+            stalled = steps.stream().anyMatch(Executor::madeProgress) ? 0 : stalled + 1;
             var open = causes(steps, StepState.RETRYING, StepState.UNKNOWN);
             if (stalled >= STALLED_ROUNDS) {
                 return end(
@@ -216,25 +210,9 @@ public final class Executor {
         return end(feed, by.isPresent() ? OperationState.PAUSED : OperationState.CANCELLED, causes);
     }
 
-    /** Something is otherwise than before; to have waited is not enough. */
-    private static boolean bringsOn(StepRecord step) {
-        return step.state().well() && !mayRepeat(step.step());
-    }
-
-    /** It waits, or does nothing where it has been done. */
-    private static boolean mayRepeat(Step step) {
-        return step.work() instanceof AwaitHealthy
-                || step.work() instanceof AwaitProbe
-                || step.work() instanceof AwaitTurn
-                || step.work() instanceof AwaitVirtualIp
-                || step.work() instanceof MayRestart
-                || step.work() instanceof MayReboot
-                || step.work() instanceof ControllerWork.MayUpgrade
-                || step.work() instanceof ControllerWork.AwaitSystemWorkloads
-                || step.work() instanceof AwaitBoot
-                || step.work() instanceof MayLeave
-                || step.work() instanceof ControllerWork.InWindow
-                || step.work() instanceof AgentWork.RunAction;
+    /** Returns whether the step changed something; a successful wait is not progress. */
+    private static boolean madeProgress(StepRecord step) {
+        return step.state().well() && !step.step().work().repeatable();
     }
 
     private static Blocker forNothing(StepRecord step) {
@@ -246,19 +224,25 @@ public final class Executor {
                 .at(step.step().host(), step.step().role(), step.step().id());
     }
 
-    /** With what only its last plan knows. */
     private Plan plan(OperationFeed feed, AcceptedCluster cluster) throws InterruptedException {
         var operation = feed.operation();
-        var spec = cluster.spec().cluster();
-        var before = feed.steps();
-        var plan =
-                planner.plan(
-                        cluster.spec(), cluster.bindings(), cluster.record(), operation.approval());
-        if (before.isEmpty()) {
-            plan = OwedPause.inherit(plan, spec, operation.approval(), store);
+        var rollout = new StepProgress(feed.steps()).rollout(operation);
+        return planner.plan(
+                cluster.spec(),
+                cluster.bindings(),
+                cluster.record(),
+                operation.approval(),
+                rollout);
+    }
+
+    /** Stores with the cluster whether the current plan has a pause that has not been reached. */
+    private void storePendingPause(OperationFeed feed) {
+        var cluster = clusters.find(feed.operation().cluster());
+        var before = cluster.flatMap(it -> it.record().pendingPause());
+        var now = new StepProgress(feed.steps()).pendingPause(before);
+        if (cluster.isPresent() && !now.equals(before)) {
+            clusters.update(feed.operation().cluster(), it -> it.withPendingPause(now));
         }
-        plan = SystemWorkloadReadings.keepWait(plan, before);
-        return LostInTurn.stop(OwedPause.keep(plan, spec, operation, before), before);
     }
 
     /** How it ends with this plan; empty when the plan is to be run. */
@@ -354,7 +338,7 @@ public final class Executor {
         List<Blocker> of(Plan plan) {
             var found = new ArrayList<Blocker>();
             for (Step step : plan.steps()) {
-                if (!mayRepeat(step)
+                if (!step.work().repeatable()
                         && endedWell.contains(step.id())
                         && counts.merge(step.id(), 1, Integer::sum) >= REPEATS) {
                     found.add(

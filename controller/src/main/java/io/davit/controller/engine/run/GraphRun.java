@@ -1,7 +1,6 @@
 package io.davit.controller.engine.run;
 
 import io.davit.common.HostId;
-import io.davit.controller.engine.guard.RestartGuard;
 import io.davit.controller.engine.operation.Cancellation;
 import io.davit.controller.engine.operation.StepState;
 import io.davit.controller.engine.ports.ArtifactCatalog.ArtifactException;
@@ -162,7 +161,7 @@ final class GraphRun {
         return step.work() instanceof AgentWork work
                 && work.published().isEmpty()
                 && step.hostId().equals(batch.getFirst().hostId())
-                && !RestartGuard.guards(step)
+                && !step.isDisruptive()
                 && HostQueues.fits(step, batch)
                 && ends.ready(step, batch);
     }

@@ -9,10 +9,7 @@ import io.davit.controller.engine.operation.OperationStore;
 import io.davit.controller.engine.operation.StepRecord;
 import io.davit.controller.engine.operation.StepState;
 import io.davit.controller.fleet.session.Agents;
-import io.davit.controller.model.spec.ClusterSpec;
-import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Blocker;
-import io.davit.controller.plan.step.Plan;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,11 +47,6 @@ public final class Operations implements AutoCloseable {
         public OperationRefusedException(String message) {
             super(message);
         }
-    }
-
-    /** A plan as an operation would run it: with a pause that the one before did not come to. */
-    public Plan withOwedPause(Plan plan, ClusterSpec spec, Approval approval) {
-        return OwedPause.inherit(plan, spec, approval, store);
     }
 
     /** The operation that runs for a cluster now. */

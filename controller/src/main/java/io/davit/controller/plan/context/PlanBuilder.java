@@ -52,6 +52,13 @@ public final class PlanBuilder {
         steps.add(step);
     }
 
+    /** Adds a step that all steps added so far wait for. */
+    public void addFirst(Step step) {
+        steps.replaceAll(it -> it.dependsOn().isEmpty() ? it.after(List.of(step.id())) : it);
+        ids.add(step.id());
+        steps.addFirst(step);
+    }
+
     public void bind(Plan.NewBinding binding) {
         newBindings.add(binding);
     }
@@ -88,6 +95,10 @@ public final class PlanBuilder {
 
     public void away(String host) {
         away.add(host);
+    }
+
+    public boolean isOffline(String host) {
+        return away.contains(host);
     }
 
     /** Says which steps must have ended for a milestone; none when it lies in the past. */

@@ -23,4 +23,28 @@ public record PlanInput(
         Catalog catalog,
         Material material,
         Instant now,
-        Approval approval) {}
+        Approval approval,
+        RolloutProgress rollout) {
+
+    /** Creates the input for the first plan of an operation. */
+    public PlanInput(
+            ValidSpec spec,
+            Bindings bindings,
+            ClusterRecord record,
+            ObservedCluster observed,
+            Catalog catalog,
+            Material material,
+            Instant now,
+            Approval approval) {
+        this(
+                spec,
+                bindings,
+                record,
+                observed,
+                catalog,
+                material,
+                now,
+                approval,
+                RolloutProgress.NONE);
+    }
+}

@@ -7,6 +7,7 @@ import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanContext;
 import io.davit.controller.plan.host.NodeAction;
+import io.davit.controller.plan.step.Action;
 import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.BoundHost;
 import io.davit.controller.plan.step.Deadlines;
@@ -74,7 +75,8 @@ public final class Nodes {
                 var by = Map.of("by", context.spec().name());
                 var reason = new Reason(Why.DIFFERS, "the node stays in the cluster");
                 server().ifPresent(server ->
-                        draft.add(action(host, server, "uncordon", by, reason, List.of())));
+                        draft.add(
+                                action(host, server, Action.NODE_UNCORDON, by, reason, List.of())));
             }
         }
     }
@@ -106,7 +108,7 @@ public final class Nodes {
                             action(
                                     host,
                                     server,
-                                    "label",
+                                    Action.NODE_LABEL,
                                     Map.of("labels-and-taints", wanted.text()),
                                     // before there is a node nothing can differ
                                     new Reason(
@@ -164,7 +166,7 @@ public final class Nodes {
                     action(
                             host,
                             server.get(),
-                            "cordon",
+                            Action.NODE_CORDON,
                             Map.of("by", context.spec().name()),
                             new Reason(Why.LEFT_SPEC, ""),
                             after));
@@ -173,7 +175,7 @@ public final class Nodes {
                 action(
                                 host,
                                 server.get(),
-                                "drain",
+                                Action.NODE_DRAIN,
                                 Map.of("force", "" + context.approval().forceDrain()),
                                 new Reason(
                                         Why.LEFT_SPEC,
@@ -204,7 +206,7 @@ public final class Nodes {
                                 action(
                                                 host,
                                                 server,
-                                                "delete",
+                                                Action.NODE_DELETE,
                                                 Map.of(),
                                                 new Reason(why, "node UID " + node.get().uid()),
                                                 after)
@@ -247,7 +249,7 @@ public final class Nodes {
     private Step action(
             BoundHost host,
             BoundHost server,
-            String what,
+            Action what,
             Map<String, String> more,
             Reason reason,
             List<String> after) {

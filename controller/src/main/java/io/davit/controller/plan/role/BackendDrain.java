@@ -5,6 +5,7 @@ import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanContext;
 import io.davit.controller.plan.host.HostWork;
+import io.davit.controller.plan.step.Action;
 import io.davit.controller.plan.step.AgentWork.RunAction;
 import io.davit.controller.plan.step.BoundHost;
 import io.davit.controller.plan.step.ControllerWork.AwaitTurn;
@@ -70,7 +71,7 @@ public final class BackendDrain {
             ids.add(
                     work.action(
                             "drain." + server,
-                            new RunAction("lb-drain", Map.of("server", server)),
+                            new RunAction(Action.LB_DRAIN, Map.of("server", server)),
                             new Reason(Why.ORDER, server + " is about to restart"),
                             after));
         }
@@ -135,7 +136,7 @@ public final class BackendDrain {
         var ready =
                 Step.of(
                                 work.stepId("ready." + server),
-                                new RunAction("lb-ready", Map.of("server", server)),
+                                new RunAction(Action.LB_READY, Map.of("server", server)),
                                 new Reason(Why.ORDER, server + " has restarted"),
                                 Deadlines.ACTION)
                         .on(queue, balancer.id(), ROLE)

@@ -8,6 +8,7 @@ import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanContext;
 import io.davit.controller.plan.host.NodeAction;
 import io.davit.controller.plan.membership.Nodes;
+import io.davit.controller.plan.step.Action;
 import io.davit.controller.plan.step.BoundHost;
 import io.davit.controller.plan.step.ControllerWork.AwaitTurn;
 import io.davit.controller.plan.step.Deadlines;
@@ -103,12 +104,16 @@ public final class NodeTurn {
         }
         // our own once more: a controller that has died may have sent its end
         if (node.filter(NodeState::unschedulable).isEmpty() || context.isCordonedByUs(host)) {
-            draft.add(action(server.get(), "cordon", ours(), reason).after(after));
+            draft.add(action(server.get(), Action.NODE_CORDON, ours(), reason).after(after));
         }
         boolean force = context.approval().forceDrain();
         var step =
                 settings.isEmpty() || force
-                        ? action(server.get(), "drain", Map.of("force", "" + force), reason)
+                        ? action(
+                                        server.get(),
+                                        Action.NODE_DRAIN,
+                                        Map.of("force", "" + force),
+                                        reason)
                                 .within(Deadlines.DRAIN)
                         : evict(server.get(), settings.get(), reason);
         draft.add(step.after(after).withDowntime(Nodes.DRAIN_LOSS));
@@ -132,7 +137,7 @@ public final class NodeTurn {
                         "timeout", "" + settings.timeout().toSeconds(),
                         "grace", settings.grace().map(it -> "" + it.toSeconds()).orElse(""),
                         "on-blocked", settings.onBlocked().text());
-        return action(server, "evict", arguments, reason)
+        return action(server, Action.NODE_EVICT, arguments, reason)
                 .within(settings.timeout().multipliedBy(2));
     }
 
@@ -156,7 +161,7 @@ public final class NodeTurn {
         String turn = host.name() + "/node/turn";
         draft.add(Step.of(turn, new AwaitTurn(well), reason, Deadlines.CONTROLLER));
         var uncordon =
-                action(server.get(), "uncordon", ours(), reason)
+                action(server.get(), Action.NODE_UNCORDON, ours(), reason)
                         .on("", server.get().id(), Role.CONTROL_PLANE.text())
                         .after(
                                 context.isCordonedByUs(host)
@@ -170,7 +175,7 @@ public final class NodeTurn {
         return Map.of("by", context.spec().name());
     }
 
-    private Step action(BoundHost server, String what, Map<String, String> more, Reason reason) {
+    private Step action(BoundHost server, Action what, Map<String, String> more, Reason reason) {
         return NodeAction.of(context, host, server, what, more, reason);
     }
 }

@@ -5,6 +5,7 @@ import io.davit.controller.model.spec.Role;
 import io.davit.controller.model.spec.UpgradeCheck;
 import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanContext;
+import io.davit.controller.plan.step.Action;
 import io.davit.controller.plan.step.AgentWork.RunAction;
 import io.davit.controller.plan.step.BoundHost;
 import io.davit.controller.plan.step.ControllerWork;
@@ -124,7 +125,7 @@ public final class TurnGate {
         if (check.runsJob()) {
             var run =
                     new RunAction(
-                            "run-job",
+                            Action.RUN_JOB,
                             Map.of("namespace", check.namespace(), "name", check.name()));
             return Step.of(id, run, reason, check.timeout()).on("", server.id(), role);
         }

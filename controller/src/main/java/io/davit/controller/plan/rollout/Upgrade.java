@@ -3,13 +3,13 @@ package io.davit.controller.plan.rollout;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanContext;
+import io.davit.controller.plan.context.RolloutProgress;
 import io.davit.controller.plan.context.RunningVersions;
 import io.davit.controller.plan.host.HostWork;
 import io.davit.controller.plan.snapshot.SnapshotStep;
 import io.davit.controller.plan.step.AgentWork.StoreBlob;
 import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.BoundHost;
-import io.davit.controller.plan.step.ControllerWork;
 import io.davit.controller.plan.step.Deadlines;
 import io.davit.controller.plan.step.FirstServer;
 import io.davit.controller.plan.step.Milestone;
@@ -19,7 +19,6 @@ import io.davit.controller.plan.step.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -31,7 +30,7 @@ import java.util.stream.Stream;
  *   <li>A snapshot of etcd is taken: once a server has run the next version, nothing else is the
  *       way back.
  *   <li>From then on each role restarts in its own order: etcd's members, servers, workers.
- *   <li>It ends when kube-system has the Pods that it had before ({@link #settle}).
+ *   <li>It ends when kube-system has the Pods that it had before ({@link SystemWorkloads}).
  * </ol>
  *
  * What must not be, or would fail, is told before ({@link K3sUpgradeRules}, {@link
@@ -71,41 +70,24 @@ public final class Upgrade {
     }
 
     /**
-     * Drafts the end of an upgrade of k3s: what it brings for kube-system runs.
-     *
-     * @param lacking names of what has lacked Pods there before; nothing is drafted where nobody
-     *     could tell
+     * Stops the rollout if a worker went offline during its own upgrade, because the new version
+     * may be the cause. A worker that was offline before the rollout stops nothing.
      */
-    public static void settle(
-            PlanContext context, Optional<Set<String>> lacking, PlanBuilder draft) {
-        var running = new RunningVersions(context);
-        if (lacking.isEmpty()
-                || context.isRestoring()
-                || context.touched().stream()
-                        .filter(BoundHost::here)
-                        .noneMatch(running::isOlderK3s)) {
+    public static void checkCurrentBatch(RolloutProgress rollout, PlanBuilder plan) {
+        if (plan.steps().stream().noneMatch(it -> it.replaced("k3s").isPresent())) {
             return;
         }
-        var before = lacking.get().stream().sorted().toList();
-        if (!before.isEmpty()) {
-            draft.warn(
-                    "the upgrade does not wait for these kube-system workloads, which are already"
-                            + " missing Pods: "
-                            + String.join(", ", before));
-        }
-        var after = new ArrayList<>(draft.after(Milestone.ENDPOINT_SETTLED));
-        after.addAll(draft.after(Milestone.WORKERS_SETTLED));
-        var servers = context.here(Role.CONTROL_PLANE).stream().map(BoundHost::id).toList();
-        draft.add(
-                Step.of(
-                                "cluster/kube-system",
-                                new ControllerWork.AwaitSystemWorkloads(
-                                        servers, before, Deadlines.NODE_READY),
-                                new Reason(
-                                        Why.NOT_READY,
-                                        "the components packaged with K3s must be running"),
-                                Deadlines.NODE_READY)
-                        .after(after));
+        var blocker =
+                Blocker.of(
+                        "the host has been offline since this operation changed it, and the next"
+                                + " worker may fail in the same way, so the operation does not"
+                                + " continue",
+                        "bring the host back online, find the cause, and resume the operation; to"
+                                + " continue without the host, run `davit apply`");
+        rollout.currentBatch().stream()
+                .filter(plan::isOffline)
+                .sorted()
+                .forEach(host -> plan.block(blocker.at(host, Role.WORKER.text())));
     }
 
     private void prepare() {

@@ -26,6 +26,7 @@ import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.Reason;
 import io.davit.controller.plan.step.Reason.Why;
 import io.davit.controller.plan.step.Step;
+import io.davit.controller.plan.step.Trait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +102,8 @@ public final class SnapshotRestore {
                 input.catalog(),
                 SettledMaterial.of(input.material()),
                 input.now(),
-                input.approval());
+                input.approval(),
+                input.rollout());
     }
 
     /** As it will be when all has stopped and the snapshot's data count. */
@@ -274,11 +276,7 @@ public final class SnapshotRestore {
 
     /** It touches nothing that runs, and nothing could start again without it. */
     private static boolean isPreparation(Step step) {
-        return step.work() instanceof AgentWork.PrepareRole
-                || step.work() instanceof AgentWork.FetchArtifact
-                || step.work() instanceof AgentWork.EnsureArtifact
-                || step.work() instanceof AgentWork.EnsurePackage
-                || step.work() instanceof AgentWork.EnsureHeldPackage;
+        return step.work().has(Trait.PREPARES_HOST);
     }
 
     /** All that run, at once; the ids to wait for, those before where nothing runs. */

@@ -28,6 +28,7 @@ public sealed interface AgentWork extends Work {
      * @param fileName as published
      */
     @Kind("EnsureArtifact")
+    @Traits(Trait.PREPARES_HOST)
     record EnsureArtifact(
             String artifact,
             String version,
@@ -64,6 +65,7 @@ public sealed interface AgentWork extends Work {
 
     /** Another version of what is in place, on the disk beside it; nothing notices. */
     @Kind("FetchArtifact")
+    @Traits(Trait.PREPARES_HOST)
     record FetchArtifact(ArtifactFile file) implements AgentWork {
         @Override
         public Optional<ArtifactFile> published() {
@@ -82,6 +84,7 @@ public sealed interface AgentWork extends Work {
      * @param version empty: any installed one is right, else what the OS offers
      */
     @Kind("EnsurePackage")
+    @Traits(Trait.PREPARES_HOST)
     record EnsurePackage(String packageName, String version) implements AgentWork {
         @Override
         public String what() {
@@ -95,6 +98,7 @@ public sealed interface AgentWork extends Work {
      * @param offered the version that the set has
      */
     @Kind("EnsureHeldPackage")
+    @Traits(Trait.PREPARES_HOST)
     record EnsureHeldPackage(String packageName, String offered, ArtifactFile set)
             implements AgentWork {
         @Override
@@ -197,6 +201,20 @@ public sealed interface AgentWork extends Work {
             args = Collections.unmodifiableSortedMap(new TreeMap<>(args));
         }
 
+        public RunAction(Action action, Map<String, String> args) {
+            this(action.text(), args);
+        }
+
+        public Optional<Action> type() {
+            return Action.of(action);
+        }
+
+        /** Every action does nothing if its change is already in place. */
+        @Override
+        public boolean has(Trait trait) {
+            return trait == Trait.REPEATABLE || type().filter(it -> it.has(trait)).isPresent();
+        }
+
         @Override
         public String what() {
             return action;
@@ -209,6 +227,7 @@ public sealed interface AgentWork extends Work {
      * @param unprepared what is missing, as the host says; for people
      */
     @Kind("PrepareRole")
+    @Traits(Trait.PREPARES_HOST)
     record PrepareRole(List<String> unprepared) implements AgentWork {
 
         public PrepareRole {
@@ -223,6 +242,7 @@ public sealed interface AgentWork extends Work {
 
     /** Waits until all probes succeed for {@code stableFor} without a break. */
     @Kind("AwaitHealthy")
+    @Traits(Trait.READ_ONLY)
     record AwaitHealthy(List<ProbeCall> probes, Duration stableFor) implements AgentWork {
 
         public AwaitHealthy {
@@ -261,6 +281,7 @@ public sealed interface AgentWork extends Work {
      * @param name under which the controller keeps it; empty: that of the operation
      */
     @Kind("StoreBlob")
+    @Traits(Trait.IMPLIED_BY_SPEC)
     record StoreBlob(String blob, String name) implements AgentWork {
         @Override
         public String what() {
@@ -297,6 +318,7 @@ public sealed interface AgentWork extends Work {
      * @param allowDowntime a person has accepted that what stands alone is away meanwhile
      */
     @Kind("Reboot")
+    @Traits(Trait.DISRUPTIVE)
     record Reboot(String bootId, boolean allowDowntime) implements AgentWork {
         @Override
         public String what() {

@@ -8,6 +8,7 @@ import io.davit.controller.model.spec.Role;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -27,7 +28,8 @@ public record ClusterRecord(
         EtcdState etcd,
         FirstServer firstServer,
         Map<String, HostId> joined,
-        Restored restored) {
+        Restored restored,
+        Optional<PendingPause> pendingPause) {
 
     public ClusterRecord {
         joined = Collections.unmodifiableSortedMap(new TreeMap<>(joined));
@@ -41,7 +43,8 @@ public record ClusterRecord(
                 new EtcdState.None(),
                 new FirstServer.None(),
                 Map.of(),
-                Restored.NEVER);
+                Restored.NEVER,
+                Optional.empty());
     }
 
     /** Has this very host come up in this role under this name? */
@@ -60,21 +63,27 @@ public record ClusterRecord(
     }
 
     public ClusterRecord withGeneration(long next) {
-        return new ClusterRecord(cluster, next, etcd, firstServer, joined, restored);
+        return new ClusterRecord(cluster, next, etcd, firstServer, joined, restored, pendingPause);
+    }
+
+    public ClusterRecord withPendingPause(Optional<PendingPause> next) {
+        return new ClusterRecord(cluster, generation, etcd, firstServer, joined, restored, next);
     }
 
     public ClusterRecord withEtcd(EtcdState next) {
-        return new ClusterRecord(cluster, generation, next, firstServer, joined, restored);
+        return new ClusterRecord(
+                cluster, generation, next, firstServer, joined, restored, pendingPause);
     }
 
     public ClusterRecord withFirstServer(FirstServer next) {
-        return new ClusterRecord(cluster, generation, etcd, next, joined, restored);
+        return new ClusterRecord(cluster, generation, etcd, next, joined, restored, pendingPause);
     }
 
     public ClusterRecord withJoined(String role, String host, HostId id) {
         var next = new TreeMap<>(joined);
         next.put(role + "/" + host, id);
-        return new ClusterRecord(cluster, generation, etcd, firstServer, next, restored);
+        return new ClusterRecord(
+                cluster, generation, etcd, firstServer, next, restored, pendingPause);
     }
 
     /** It may have left a node, whether or not anybody has seen it come up. */
@@ -92,7 +101,8 @@ public record ClusterRecord(
     public ClusterRecord withoutJoined(String role, String host, HostId id) {
         var next = new TreeMap<>(joined);
         next.remove(role + "/" + host, id);
-        return new ClusterRecord(cluster, generation, etcd, firstServer, next, restored);
+        return new ClusterRecord(
+                cluster, generation, etcd, firstServer, next, restored, pendingPause);
     }
 
     /**
@@ -180,7 +190,13 @@ public record ClusterRecord(
                     }
                 });
         return new ClusterRecord(
-                cluster, generation, members, new FirstServer.None(), next, snapshot.after());
+                cluster,
+                generation,
+                members,
+                new FirstServer.None(),
+                next,
+                snapshot.after(),
+                Optional.empty());
     }
 
     /** The host has become a server since, or a worker. */
@@ -209,6 +225,7 @@ public record ClusterRecord(
     public ClusterRecord withoutHost(String host) {
         var next = new TreeMap<>(joined);
         next.keySet().removeIf(key -> key.endsWith("/" + host));
-        return new ClusterRecord(cluster, generation, etcd, firstServer, next, restored);
+        return new ClusterRecord(
+                cluster, generation, etcd, firstServer, next, restored, pendingPause);
     }
 }

@@ -189,6 +189,7 @@ public sealed interface ControllerWork extends Work {
      * @param role whose profile has the probe
      */
     @Kind("AwaitProbe")
+    @Traits(Trait.READ_ONLY)
     record AwaitProbe(List<HostId> via, String role, ProbeCall probe, Duration deadline)
             implements ControllerWork {
 
@@ -207,6 +208,7 @@ public sealed interface ControllerWork extends Work {
      * both take it.
      */
     @Kind("AwaitVirtualIp")
+    @Traits(Trait.READ_ONLY)
     record AwaitVirtualIp(String address, Duration deadline) implements ControllerWork {
         @Override
         public String what() {
@@ -221,6 +223,7 @@ public sealed interface ControllerWork extends Work {
      * @param allowDowntime a person has accepted that nothing serves meanwhile
      */
     @Kind("MayRestart")
+    @Traits(Trait.READ_ONLY)
     record MayRestart(HostId host, boolean allowDowntime) implements ControllerWork {
         @Override
         public String what() {
@@ -235,6 +238,7 @@ public sealed interface ControllerWork extends Work {
      * @param role "etcd", "control-plane"
      */
     @Kind("MayUpgrade")
+    @Traits(Trait.READ_ONLY)
     record MayUpgrade(HostId host, String role) implements ControllerWork {
         @Override
         public String what() {
@@ -249,6 +253,7 @@ public sealed interface ControllerWork extends Work {
      * @param lackingBefore names of those that are not waited for
      */
     @Kind("AwaitSystemWorkloads")
+    @Traits(Trait.READ_ONLY)
     record AwaitSystemWorkloads(List<HostId> via, List<String> lackingBefore, Duration deadline)
             implements ControllerWork {
         public AwaitSystemWorkloads {
@@ -269,6 +274,7 @@ public sealed interface ControllerWork extends Work {
      * @param allowDowntime a person has accepted that what stands alone is away meanwhile
      */
     @Kind("MayReboot")
+    @Traits(Trait.READ_ONLY)
     record MayReboot(HostId host, boolean allowDowntime) implements ControllerWork {
         @Override
         public String what() {
@@ -281,6 +287,7 @@ public sealed interface ControllerWork extends Work {
      * Outside, all else goes on to its end, and then the operation pauses until the window opens.
      */
     @Kind("InWindow")
+    @Traits(Trait.READ_ONLY)
     record InWindow() implements ControllerWork {
         @Override
         public String what() {
@@ -290,6 +297,7 @@ public sealed interface ControllerWork extends Work {
 
     /** Pauses the operation, as a person would. */
     @Kind("Pause")
+    @Traits(Trait.READ_ONLY)
     record Pause(UpgradeStage after) implements ControllerWork {
 
         /** Whose wish it is. */
@@ -307,6 +315,7 @@ public sealed interface ControllerWork extends Work {
      * @param bootId of the one that it ends
      */
     @Kind("AwaitBoot")
+    @Traits(Trait.READ_ONLY)
     record AwaitBoot(HostId host, String bootId, Duration deadline) implements ControllerWork {
         @Override
         public String what() {
@@ -320,6 +329,7 @@ public sealed interface ControllerWork extends Work {
      * @param host that leaves
      */
     @Kind("MayLeave")
+    @Traits(Trait.READ_ONLY)
     record MayLeave(String host, HostId hostId) implements ControllerWork {
         @Override
         public String what() {
@@ -373,6 +383,7 @@ public sealed interface ControllerWork extends Work {
      * @param after ids of steps that come before this one in the plan
      */
     @Kind("AwaitTurn")
+    @Traits({Trait.READ_ONLY, Trait.RESTORES_SERVICE})
     record AwaitTurn(List<String> after) implements ControllerWork {
 
         public AwaitTurn {

@@ -77,25 +77,6 @@ public record Plan(
                 digest);
     }
 
-    /** The same with these steps, of which some were owed: the digest stays. */
-    public Plan withSteps(List<Step> others) {
-        return new Plan(
-                cluster,
-                generation,
-                others,
-                newBindings,
-                removals,
-                volumes,
-                blockers,
-                postponed,
-                additions,
-                concerns,
-                warnings,
-                away,
-                outline,
-                digest);
-    }
-
     /** Returns a copy that lists these volumes. The digest stays. */
     public Plan withVolumes(List<LocalVolume> found) {
         return new Plan(

@@ -1,6 +1,7 @@
 package io.davit.controller.plan.step;
 
 import io.davit.common.HostId;
+import io.davit.controller.model.spec.Role;
 import io.davit.controller.model.version.EtcdVersion;
 import io.davit.controller.model.version.K3sVersion;
 import java.time.Duration;
@@ -144,6 +145,34 @@ public record Step(
         return new Step(
                 id, host, hostId, role, work, reason, after, onService, away, deadline, untold,
                 left);
+    }
+
+    /** Returns the step's work if it has this type. */
+    public <T extends Work> Optional<T> as(Class<T> type) {
+        return Optional.of(work).filter(type::isInstance).map(type::cast);
+    }
+
+    public boolean is(Class<? extends Work> type) {
+        return type.isInstance(work);
+    }
+
+    public boolean runs(Action action) {
+        return as(AgentWork.RunAction.class)
+                .flatMap(AgentWork.RunAction::type)
+                .equals(Optional.of(action));
+    }
+
+    /**
+     * Returns whether the guard must allow the step. For a service, it depends on role and effect.
+     */
+    public boolean isDisruptive() {
+        boolean interrupts =
+                (effect == Effect.RESTART && !role.equals(Role.WORKER.text()))
+                        || (effect == Effect.STOP && role.equals(Role.CONTROL_PLANE.text()));
+        return work.has(Trait.DISRUPTIVE)
+                || as(AgentWork.EnsureService.class)
+                        .filter(it -> interrupts && !it.wholeCluster())
+                        .isPresent();
     }
 
     /** Where it puts this program in the place of another version of it, that version. */

@@ -16,26 +16,28 @@ final class CallTitles {
     static String action(RunAction call, String host) {
         String name = call.args().getOrDefault("name", host);
         String server = call.args().getOrDefault("server", "");
-        return switch (call.action()) {
-            case "node-cordon" -> "cordon node " + name;
-            case "node-uncordon" -> "uncordon node " + name;
-            case "node-drain", "node-evict" -> "drain node " + name;
-            case "node-delete" -> "delete node " + name;
-            case "node-label" -> "set the labels and taints of node " + name;
-            case "node-forget-password" -> "delete the node password Secret of " + name;
-            case "admit-next-token" -> "make K3s accept the new server token";
-            case "refuse-earlier-tokens" -> "revoke the old server tokens";
-            case "take-restored-datastore" -> "prepare K3s for the restored etcd data";
-            case "run-job" ->
+        if (call.type().isEmpty()) {
+            return "run action " + call.action();
+        }
+        return switch (call.type().get()) {
+            case NODE_CORDON -> "cordon node " + name;
+            case NODE_UNCORDON -> "uncordon node " + name;
+            case NODE_DRAIN, NODE_EVICT -> "drain node " + name;
+            case NODE_DELETE -> "delete node " + name;
+            case NODE_LABEL -> "set the labels and taints of node " + name;
+            case NODE_FORGET_PASSWORD -> "delete the node password Secret of " + name;
+            case ADMIT_NEXT_TOKEN -> "make K3s accept the new server token";
+            case REFUSE_EARLIER_TOKENS -> "revoke the old server tokens";
+            case TAKE_RESTORED_DATASTORE -> "prepare K3s for the restored etcd data";
+            case RUN_JOB ->
                     "run a Job from CronJob %s/%s".formatted(call.args().get("namespace"), name);
-            case "member-add" -> "add " + host + " to etcd as a learner";
-            case "member-promote" -> "promote " + host + " to a voting etcd member";
-            case "member-remove" -> "remove etcd member " + host;
-            case "downgrade-enable" -> "enable the etcd downgrade to " + call.args().get("to");
-            case "downgrade-cancel" -> "cancel the etcd downgrade";
-            case "lb-drain" -> "drain server " + server + " in HAProxy";
-            case "lb-ready" -> "enable server " + server + " in HAProxy";
-            default -> "run action " + call.action();
+            case MEMBER_ADD -> "add " + host + " to etcd as a learner";
+            case MEMBER_PROMOTE -> "promote " + host + " to a voting etcd member";
+            case MEMBER_REMOVE -> "remove etcd member " + host;
+            case DOWNGRADE_ENABLE -> "enable the etcd downgrade to " + call.args().get("to");
+            case DOWNGRADE_CANCEL -> "cancel the etcd downgrade";
+            case LB_DRAIN -> "drain server " + server + " in HAProxy";
+            case LB_READY -> "enable server " + server + " in HAProxy";
         };
     }
 

@@ -4,6 +4,7 @@ import io.davit.controller.plan.step.AgentWork;
 import io.davit.controller.plan.step.AgentWork.Disposal;
 import io.davit.controller.plan.step.ControllerWork;
 import io.davit.controller.plan.step.Step;
+import io.davit.controller.plan.step.Trait;
 
 /** Describes the downtime and the data loss that a step causes. Both are empty for most steps. */
 final class StepImpact {
@@ -13,7 +14,7 @@ final class StepImpact {
     /** Returns the planner's description, and covers the steps for which the planner has none. */
     static String downtime(Step step) {
         return switch (step.work()) {
-            case AgentWork.RunAction it when drains(it) -> "Pods are evicted";
+            case AgentWork.RunAction it when it.has(Trait.EVICTS_PODS) -> "Pods are evicted";
             case AgentWork.Reboot it when it.allowDowntime() ->
                     "the Kubernetes API is unavailable during the reboot of a host that has no"
                             + " redundancy";
@@ -25,7 +26,7 @@ final class StepImpact {
 
     static String dataLoss(Step step) {
         return switch (step.work()) {
-            case AgentWork.RunAction it when drains(it) ->
+            case AgentWork.RunAction it when it.has(Trait.EVICTS_PODS) ->
                     "emptyDir and ephemeral volumes of evicted Pods";
             case AgentWork.RemoveRole it when it.data() == Disposal.DESTROY ->
                     roleData(step.role(), it.wholeCluster());
@@ -38,10 +39,6 @@ final class StepImpact {
                     "the cluster's CAs and tokens";
             default -> "";
         };
-    }
-
-    private static boolean drains(AgentWork.RunAction action) {
-        return action.action().equals("node-drain") || action.action().equals("node-evict");
     }
 
     private static String roleData(String role, boolean wholeCluster) {

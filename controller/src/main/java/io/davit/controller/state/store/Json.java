@@ -1,5 +1,6 @@
 package io.davit.controller.state.store;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.davit.common.HostId;
@@ -48,6 +49,8 @@ public final class Json {
                     .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                     .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
+                    // A helper such as isEmpty() is not a stored field.
+                    .changeDefaultVisibility(it -> it.withIsGetterVisibility(Visibility.NONE))
                     .annotationIntrospector(new SealedTypes())
                     .addMixIn(HostId.class, Text.class)
                     .build();

@@ -143,6 +143,17 @@ class UpgradeSafeguardsTest {
     }
 
     @Test
+    void aPendingPauseDoesNotDependOnOperationHistory() throws Exception {
+        String yaml = file(NEXT, "soak: 1m, pauseAfter: canary");
+        bench.fleet().fault("w1/worker/soak", FAILS);
+        assertThat(apply(yaml)).isEqualTo(OperationState.FAILED);
+        bench.stored.saveSteps(operation, List.of());
+
+        assertThat(apply(yaml)).isEqualTo(OperationState.PAUSED);
+        assertThat(versions()).containsExactly(NEXT, NEXT, OLD);
+    }
+
+    @Test
     void aLeapPausesAlsoWhereOnlyTheNextVersionFollowsTheStage() throws Exception {
         String yaml = file(LAST, "soak: 1m, pauseAfter: servers, " + HOLD);
         bench.fleet()

@@ -100,7 +100,7 @@ class RestartGuardTest {
                                 Deadlines.MEMBERSHIP)
                         .on(host, id("e1"), "etcd")
                         .with(Effect.STOP);
-        assertThat(RestartGuard.guards(step)).isTrue();
+        assertThat(step.isDisruptive()).isTrue();
         return new RestartGuard(new Answering()).forbids(cluster(), step);
     }
 

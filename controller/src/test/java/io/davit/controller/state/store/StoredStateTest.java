@@ -236,6 +236,7 @@ class StoredStateTest {
                                                         "q7w2m4zk-" + host))),
                                 new FirstServer.Starting("s1", host),
                                 Map.of("etcd/e1", host),
-                                new Restored(1, 1_000_041_223, 1)));
+                                new Restored(1, 1_000_041_223, 1),
+                                Optional.empty()));
     }
 }

@@ -26,6 +26,7 @@ import io.davit.controller.plan.role.RegistriesConfig;
 import io.davit.controller.plan.rollout.NodeTurn;
 import io.davit.controller.plan.rollout.Soak;
 import io.davit.controller.plan.rollout.TurnGate;
+import io.davit.controller.plan.step.Action;
 import io.davit.controller.plan.step.AgentWork.RunAction;
 import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.BoundHost;
@@ -221,7 +222,7 @@ public final class ControlPlaneRole implements CredentialedPlanner {
         work.file(NEXT_TOKEN, K3sToken.server(context), false);
         return work.action(
                 "admit-next-token",
-                new RunAction("admit-next-token", Map.of()),
+                new RunAction(Action.ADMIT_NEXT_TOKEN, Map.of()),
                 new Reason(Why.ORDER, "servers must accept both the old and the new token"),
                 List.of());
     }
@@ -233,7 +234,7 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                         new HostWork(context, draft, host, ROLE)
                                 .action(
                                         "refuse-earlier-tokens",
-                                        new RunAction("refuse-earlier-tokens", Map.of()),
+                                        new RunAction(Action.REFUSE_EARLIER_TOKENS, Map.of()),
                                         new Reason(Why.ORDER, "all servers have the new token"),
                                         after))
                 .toList();
@@ -520,7 +521,7 @@ public final class ControlPlaneRole implements CredentialedPlanner {
                 List.of());
         work.action(
                 "forget-password",
-                new RunAction("node-forget-password", Map.of("name", name, "uid", "")),
+                new RunAction(Action.NODE_FORGET_PASSWORD, Map.of("name", name, "uid", "")),
                 new Reason(Why.REPLACED, "node password"),
                 List.of());
     }

@@ -6,6 +6,7 @@ import io.davit.controller.plan.context.PlanContext;
 import io.davit.controller.plan.host.HostWork;
 import io.davit.controller.plan.host.K3sToken;
 import io.davit.controller.plan.host.SlotPlace;
+import io.davit.controller.plan.step.Action;
 import io.davit.controller.plan.step.AgentWork.RunAction;
 import io.davit.controller.plan.step.BoundHost;
 import io.davit.controller.plan.step.FirstServer;
@@ -23,7 +24,7 @@ import java.util.Map;
  */
 final class RestoredDatastore {
 
-    private static final String ACTION = "take-restored-datastore";
+    private static final Action ACTION = Action.TAKE_RESTORED_DATASTORE;
 
     private final PlanContext context;
 
@@ -55,7 +56,7 @@ final class RestoredDatastore {
         opened =
                 List.of(
                         work.action(
-                                ACTION,
+                                ACTION.text(),
                                 new RunAction(ACTION, Map.of()),
                                 new Reason(Why.ORDER, "the datastore was restored from a snapshot"),
                                 opened));

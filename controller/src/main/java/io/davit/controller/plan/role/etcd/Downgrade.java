@@ -4,6 +4,7 @@ import io.davit.controller.model.version.EtcdVersion;
 import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanContext;
 import io.davit.controller.plan.context.RunningVersions;
+import io.davit.controller.plan.step.Action;
 import io.davit.controller.plan.step.AgentWork.RunAction;
 import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.BoundHost;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
  */
 final class Downgrade {
 
-    private static final RunAction CANCEL = new RunAction("downgrade-cancel", Map.of());
+    private static final RunAction CANCEL = new RunAction(Action.DOWNGRADE_CANCEL, Map.of());
 
     private final PlanContext context;
     private final PlanBuilder draft;
@@ -101,7 +102,7 @@ final class Downgrade {
         return tell(
                 newest(),
                 "downgrade-enable",
-                new RunAction("downgrade-enable", Map.of("to", wanted.line())),
+                new RunAction(Action.DOWNGRADE_ENABLE, Map.of("to", wanted.line())),
                 new Reason(
                         Why.ORDER,
                         "the data must be converted to the format of etcd " + wanted.line()),

@@ -6,6 +6,7 @@ import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanContext;
 import io.davit.controller.plan.host.ServiceWork.Downtime;
 import io.davit.controller.plan.membership.Removals;
+import io.davit.controller.plan.step.Action;
 import io.davit.controller.plan.step.AgentWork.RunAction;
 import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.BoundHost;
@@ -168,7 +169,7 @@ final class MemberChanges {
         begin("leaves", new Leaving(member), after);
         tell(
                 member,
-                "member-remove",
+                Action.MEMBER_REMOVE,
                 Map.of(),
                 Deadlines.MEMBERSHIP,
                 reasonToLeave(member),
@@ -192,7 +193,7 @@ final class MemberChanges {
         begin("joins", new Joining(member), after);
         tell(
                 member,
-                "member-add",
+                Action.MEMBER_ADD,
                 Map.of(
                         "others",
                         String.join(",", members.stream().map(EtcdConfig::peerUrl).toList())),
@@ -203,7 +204,7 @@ final class MemberChanges {
         work.service().draft(false, Downtime.NONE, List.of());
         tell(
                 member,
-                "member-promote",
+                Action.MEMBER_PROMOTE,
                 Map.of(),
                 Deadlines.CATCH_UP,
                 new Reason(
@@ -260,7 +261,7 @@ final class MemberChanges {
     /** Another member does it, in this one's queue. */
     private void tell(
             Member member,
-            String action,
+            Action action,
             Map<String, String> more,
             Duration within,
             Reason reason,
@@ -270,7 +271,7 @@ final class MemberChanges {
         args.put("member", member.hostId().value());
         args.put("peer-url", EtcdConfig.peerUrl(member));
         draft.add(
-                Step.of(stepId(member, action), new RunAction(action, args), reason, within)
+                Step.of(stepId(member, action.text()), new RunAction(action, args), reason, within)
                         .on(member.host(), teller(member).id(), ROLE)
                         .after(after(after))
                         .with(effect));

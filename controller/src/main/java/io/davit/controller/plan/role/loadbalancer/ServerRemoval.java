@@ -13,6 +13,7 @@ import io.davit.controller.plan.host.SlotPlace;
 import io.davit.controller.plan.material.Content;
 import io.davit.controller.plan.material.Material;
 import io.davit.controller.plan.membership.Removals;
+import io.davit.controller.plan.step.Action;
 import io.davit.controller.plan.step.AgentWork.RunAction;
 import io.davit.controller.plan.step.BoundHost;
 import io.davit.controller.plan.step.Deadlines;
@@ -138,7 +139,7 @@ final class ServerRemoval {
             }
             work.action(
                     "drain." + server.name(),
-                    new RunAction("lb-drain", Map.of("server", server.name())),
+                    new RunAction(Action.LB_DRAIN, Map.of("server", server.name())),
                     new Reason(Why.LEFT_SPEC, server.name()),
                     agreed);
         }

@@ -5,6 +5,7 @@ import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanContext;
 import io.davit.controller.plan.context.StepIds;
+import io.davit.controller.plan.step.Action;
 import io.davit.controller.plan.step.AgentWork.RunAction;
 import io.davit.controller.plan.step.BoundHost;
 import io.davit.controller.plan.step.Deadlines;
@@ -42,7 +43,7 @@ final class FormerMachine {
                 Step.of(
                                 id,
                                 new RunAction(
-                                        "node-forget-password",
+                                        Action.NODE_FORGET_PASSWORD,
                                         Map.of("name", host.name(), "uid", "")),
                                 new Reason(Why.REPLACED, "node password"),
                                 Deadlines.ACTION)

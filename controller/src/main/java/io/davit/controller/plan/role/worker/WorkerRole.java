@@ -147,6 +147,16 @@ public final class WorkerRole implements RolePlanner {
             }
             return;
         }
+        if (turns.needSuccess()
+                && context.record().pendingPause().isPresent()
+                && followsCanary(context, host)) {
+            var canary =
+                    Stream.concat(turns.before().stream(), turns.all().stream())
+                            .distinct()
+                            .toList();
+            UpgradePause.addPending(context, draft, UpgradeStage.CANARY, canary)
+                    .ifPresent(turns::alwaysAfter);
+        }
         var after = new ArrayList<>(draft.after(Milestone.ENDPOINT_ANSWERS));
         var before = turns.before();
         if (turns.needSuccess()) {
@@ -194,8 +204,8 @@ public final class WorkerRole implements RolePlanner {
             through.addAll(soak(context, draft, host));
         }
         if (turns.needSuccess() && turns.all().isEmpty() && isCanary(context, host)) {
-            UpgradePause.draft(context, draft, UpgradeStage.CANARY, through)
-                    .forEach(turns::alwaysAfter);
+            UpgradePause.add(context, draft, UpgradeStage.CANARY, through)
+                    .ifPresent(turns::alwaysAfter);
         }
         turns.add(through);
         if (!joined) {
@@ -205,6 +215,10 @@ public final class WorkerRole implements RolePlanner {
                     new Reason(Why.ORDER, "first successful start"),
                     List.of());
         }
+    }
+
+    private static boolean followsCanary(PlanContext context, BoundHost host) {
+        return new RunningVersions(context).isOtherK3s(host) && !isCanary(context, host);
     }
 
     /** The first of several workers with another version. */
