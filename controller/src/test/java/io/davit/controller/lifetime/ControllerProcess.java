@@ -111,7 +111,14 @@ record ControllerProcess(
         fleet.serve(running, running, running);
         var artifacts = new EveryVersion();
         var planner =
-                new LivePlanner(agents, material, artifacts, Bench.planner(), snapshots, timer);
+                new LivePlanner(
+                        agents,
+                        material,
+                        artifacts,
+                        Bench.planner(),
+                        snapshots,
+                        timer,
+                        (_, _) -> {});
         var executor =
                 new Executor(
                         agents,

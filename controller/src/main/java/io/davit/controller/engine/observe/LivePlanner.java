@@ -58,6 +58,7 @@ public final class LivePlanner {
     private final Planner planner;
     private final BlobStore blobs;
     private final Timer timer;
+    private final PlanTimes times;
     private final NodeReadings nodes;
     private final VirtualIpReadings virtualIp;
     private final StartingServers starting;
@@ -70,13 +71,15 @@ public final class LivePlanner {
             ArtifactCatalog artifacts,
             Planner planner,
             BlobStore blobs,
-            Timer timer) {
+            Timer timer,
+            PlanTimes times) {
         this.agents = agents;
         this.material = material;
         this.artifacts = artifacts;
         this.planner = planner;
         this.blobs = blobs;
         this.timer = timer;
+        this.times = times;
         this.nodes = new NodeReadings(agents);
         this.virtualIp = new VirtualIpReadings(agents);
         this.starting = new StartingServers(agents);
@@ -121,23 +124,25 @@ public final class LivePlanner {
             return PlanBuilder.empty(cluster, spec.generation());
         }
         var host = bindings.host(wanted.host()).map(Set::of).orElseGet(Set::of);
-        return planner.plan(
-                new PlanInput(
-                        spec,
-                        bindings,
-                        record,
-                        observe(host, Set.of()),
-                        Catalog.unknown("a snapshot does not download artifacts", ""),
-                        material.material(cluster),
-                        timer.now(),
-                        approval));
+        long began = System.nanoTime();
+        return plan(
+                began,
+                spec,
+                bindings,
+                record,
+                observe(host, Set.of()),
+                Catalog.unknown("a snapshot does not download artifacts", ""),
+                approval,
+                RolloutProgress.NONE);
     }
 
     private Plan reboots(ValidSpec spec, Bindings bindings, ClusterRecord record, Approval approval)
             throws InterruptedException {
+        long began = System.nanoTime();
         var hosts = readNodes(observe(spec, bindings), servers(spec, bindings, record), READ_NODES);
         var members = bindings.hosts(spec.cluster(), Role.ETCD);
         return plan(
+                began,
                 spec,
                 bindings,
                 record,
@@ -197,6 +202,7 @@ public final class LivePlanner {
             Approval approval,
             RolloutProgress rollout)
             throws InterruptedException {
+        long began = System.nanoTime();
         var seen = observe(spec, bindings);
         boolean built = record.firstServer() instanceof FirstServer.Started;
         boolean takeDown = approval.intent() instanceof Intent.TakeDown;
@@ -215,7 +221,15 @@ public final class LivePlanner {
                                 READ_NODES)
                         : hosts;
         observed = workloads.readInto(observed, spec.cluster(), servers(spec, bindings, record));
-        return plan(spec, bindings, record, observed, catalog(spec, observed), approval, rollout);
+        return plan(
+                began,
+                spec,
+                bindings,
+                record,
+                observed,
+                catalog(spec, observed),
+                approval,
+                rollout);
     }
 
     /**
@@ -224,6 +238,7 @@ public final class LivePlanner {
      */
     public Plan planQuietly(AcceptedCluster cluster) throws InterruptedException {
         var bindings = cluster.bindings();
+        long began = System.nanoTime();
         var hosts = observeInTurn(bindings);
         var observed =
                 cluster.record().firstServer() instanceof FirstServer.Started
@@ -240,6 +255,7 @@ public final class LivePlanner {
             known = known.and(artifacts.known(spec.cluster().workerVersion(), etcdVersion, archs));
         }
         return plan(
+                began,
                 spec,
                 bindings,
                 cluster.record(),
@@ -265,7 +281,11 @@ public final class LivePlanner {
         return nodes.readInto(starting.readInto(hosts, servers, patience), servers, patience);
     }
 
+    /**
+     * Runs the pure planner. {@code began} is the {@link System#nanoTime} before the observation.
+     */
     private Plan plan(
+            long began,
             ValidSpec spec,
             Bindings bindings,
             ClusterRecord record,
@@ -273,17 +293,23 @@ public final class LivePlanner {
             Catalog catalog,
             Approval approval,
             RolloutProgress rollout) {
-        return planner.plan(
-                new PlanInput(
-                        spec,
-                        bindings,
-                        record,
-                        observed,
-                        catalog,
-                        material.material(spec.cluster().name()),
-                        timer.now(),
-                        approval,
-                        rollout));
+        long observedAt = System.nanoTime();
+        Plan plan =
+                planner.plan(
+                        new PlanInput(
+                                spec,
+                                bindings,
+                                record,
+                                observed,
+                                catalog,
+                                material.material(spec.cluster().name()),
+                                timer.now(),
+                                approval,
+                                rollout));
+        times.planned(
+                Duration.ofNanos(observedAt - began),
+                Duration.ofNanos(System.nanoTime() - observedAt));
+        return plan;
     }
 
     /** Returns the versions that the cluster's credentials have after this rotation. */

@@ -3,12 +3,6 @@ package io.davit.controller.server.metrics;
 import io.davit.common.HostId;
 import io.davit.controller.fleet.health.HealthReports.Reported;
 import io.davit.controller.model.observed.ObservedHost;
-import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
-import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
-import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
-import io.micrometer.core.instrument.binder.system.UptimeMetrics;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Clock;
 import java.util.regex.Pattern;
 
@@ -29,16 +23,12 @@ public final class MonitoringPages {
 
     private final FleetView view;
     private final Clock clock;
-    private final PrometheusMeterRegistry own =
-            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final ActivityMetrics activity;
 
-    public MonitoringPages(FleetView view, Clock clock) {
+    public MonitoringPages(FleetView view, ActivityMetrics activity, Clock clock) {
         this.view = view;
         this.clock = clock;
-        new JvmMemoryMetrics().bindTo(own);
-        new JvmThreadMetrics().bindTo(own);
-        new FileDescriptorMetrics().bindTo(own);
-        new UptimeMetrics().bindTo(own);
+        this.activity = activity;
     }
 
     /** An answer. */
@@ -58,7 +48,7 @@ public final class MonitoringPages {
      */
     public Page get(String path, String authority) {
         if (path.equals("/metrics")) {
-            return new Page(200, TEXT_FORMAT, FleetMetrics.page(view) + own.scrape());
+            return new Page(200, TEXT_FORMAT, FleetMetrics.page(view) + activity.scrape());
         }
         if (path.startsWith(HOSTS)) {
             return host(path.substring(HOSTS.length()));

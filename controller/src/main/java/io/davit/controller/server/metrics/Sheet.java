@@ -1,12 +1,9 @@
 package io.davit.controller.server.metrics;
 
 import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Tag;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Instant;
-import java.util.ArrayList;
 
 /**
  * The numbers of one scrape. Each scrape gets a new one: a host, cluster or probe that is gone is
@@ -21,17 +18,9 @@ final class Sheet {
      * @param labels values in the order of the metric's labels
      */
     Sheet put(Metric metric, double value, String... labels) {
-        if (labels.length != metric.labels().size()) {
-            throw new IllegalArgumentException(
-                    "metric %s has labels %s".formatted(metric.name(), metric.labels()));
-        }
-        var tags = new ArrayList<Tag>();
-        for (int i = 0; i < labels.length; i++) {
-            tags.add(Tag.of(metric.labels().get(i), labels[i]));
-        }
         Gauge.builder(metric.name(), () -> value)
                 .description(metric.help())
-                .tags(Tags.of(tags))
+                .tags(metric.tags(labels))
                 .strongReference(true)
                 .register(registry);
         return this;

@@ -15,6 +15,7 @@ import io.davit.controller.plan.role.etcd.EtcdRole;
 import io.davit.controller.plan.role.loadbalancer.LoadBalancerRole;
 import io.davit.controller.plan.role.reboot.Reboots;
 import io.davit.controller.plan.role.worker.WorkerRole;
+import io.davit.controller.server.metrics.TimedOperationStore;
 
 /** Builds the planner with its roles, and the executor. */
 record ExecutionWiring(
@@ -40,13 +41,14 @@ record ExecutionWiring(
                         base.releases(),
                         new Planner(roles(stored.k3sKeys())),
                         snapshots,
-                        timer);
+                        timer,
+                        base.metrics()::planned);
         var running = new RunningSteps(certificates, snapshots);
         var executor =
                 new Executor(
                         agents,
                         stored.clusters(),
-                        stored.operations(),
+                        new TimedOperationStore(stored.operations(), base.metrics()),
                         material,
                         secrets,
                         base.artifacts(),

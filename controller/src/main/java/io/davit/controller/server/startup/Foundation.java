@@ -20,6 +20,8 @@ import io.davit.controller.security.audit.AuditChain;
 import io.davit.controller.security.audit.AuditKeeper;
 import io.davit.controller.security.audit.Changes;
 import io.davit.controller.security.pki.ControllerPki;
+import io.davit.controller.server.metrics.ActivityMetrics;
+import io.davit.controller.server.metrics.TimedStateStore;
 import io.davit.controller.state.files.Room;
 import io.davit.controller.state.store.KeyFile;
 import io.davit.controller.state.store.Records;
@@ -34,79 +36,110 @@ import java.time.Clock;
 import java.util.Optional;
 
 /**
- * What everything else of the controller stands on: the state under its lock, its secrets, the
- * epoch, the hierarchy and the hosts.
+ * The core services, on which the rest of the controller is built.
+ *
+ * @param config the configuration as read at start-up
+ * @param lock keeps other controllers out of the state
+ * @param store direct access to the state, for writes that are too frequent to audit
+ * @param changes audited writes to the state
+ * @param epoch identifies this start, so that agents can reject older controllers
+ * @param restored present if the state came from a backup; the controller is then read-only
+ * @param unknownAgents agents that the state does not accept
+ * @param pki the controller's own certificates
+ * @param operatorCalls the calls that operators have open
+ * @param hosts the stored hosts
+ * @param renewals renews the hosts' certificates
+ * @param agents the sessions with the hosts
+ * @param inventoryMaster the secret from which each {@link #inventoryKey} is derived
+ * @param room reservations of the controller's disk space
+ * @param releases the published versions
+ * @param artifacts the cache of published files
+ * @param agentPackages the builds to which agents can be upgraded
  */
-public final class Foundation implements AutoCloseable {
+public record Foundation(
+        ControllerConfig config,
+        StateLock lock,
+        StateStore store,
+        Records records,
+        SealedSecrets secrets,
+        Changes changes,
+        AuditKeeper audit,
+        Epoch epoch,
+        Optional<RestoredMark> restored,
+        UnknownAgents unknownAgents,
+        ControllerPki pki,
+        OperatorCalls operatorCalls,
+        Operators operators,
+        Hosts hosts,
+        Renewals renewals,
+        GrpcAgents agents,
+        Secret inventoryMaster,
+        Room room,
+        ReleaseCatalog releases,
+        ArtifactStore artifacts,
+        AgentPackages agentPackages,
+        ActivityMetrics metrics,
+        Clock clock,
+        SecureRandom random)
+        implements AutoCloseable {
 
     static final String INVENTORY_MASTER = "inventory-master";
 
-    private final ControllerConfig config;
-    private final StateLock lock;
-    private final SqliteStore store;
-    private final Records records;
-    private final SealedSecrets secrets;
-    private final Changes changes;
-    private final AuditKeeper audit;
-    private final Epoch epoch;
-    private final Optional<RestoredMark> restored;
-    private final UnknownAgents unknownAgents;
-    private final ControllerPki pki;
-    private final OperatorCalls operatorCalls;
-    private final Operators operators;
-    private final Hosts hosts;
-    private final Renewals renewals;
-    private final GrpcAgents agents;
-    private final Secret inventoryMaster;
-    private final ReleaseCatalog releases;
-    private final ArtifactStore artifacts;
-    private final AgentPackages agentPackages;
-    private final Room room = new Room();
-    private final Clock clock;
-    private final SecureRandom random;
-
-    private Foundation(
+    private static Foundation of(
             ControllerConfig config,
             StateLock lock,
-            SqliteStore store,
+            SqliteStore database,
             SealedSecrets secrets,
             SessionTiming timing,
             Clock clock,
             SecureRandom random)
             throws IOException {
-        this.config = config;
-        this.lock = lock;
-        this.store = store;
-        this.secrets = secrets;
-        this.clock = clock;
-        this.random = random;
-        this.records = new Records(store);
+        var metrics = new ActivityMetrics();
+        var store = new TimedStateStore(database, metrics);
+        var records = new Records(store);
         Secret auditKey = secrets.require(records, Changes.KEY_NAME);
-        this.changes = new Changes(store, auditKey, clock);
-        this.audit = new AuditKeeper(changes, records, new AuditChain(auditKey, clock));
-        this.restored = RestoredMark.find(records);
-        this.epoch =
+        var changes = new Changes(store, auditKey, clock);
+        var audit = new AuditKeeper(changes, records, new AuditChain(auditKey, clock));
+        var restored = RestoredMark.find(records);
+        Epoch epoch =
                 restored.isPresent()
                         ? Epoch.onlyLooking(random)
                         : StoredEpoch.next(changes, random);
-        this.unknownAgents = new UnknownAgents(clock);
-        this.pki = ControllerPki.load(records, secrets, clock, random);
-        this.operatorCalls = new OperatorCalls(clock);
-        this.operators = new Operators(changes, records, operatorCalls, pki, clock, random);
-        this.hosts = new Hosts(changes, records, pki, clock, random);
-        this.inventoryMaster = secrets.require(records, INVENTORY_MASTER);
-        this.agents =
+        var pki = ControllerPki.load(records, secrets, clock, random);
+        var calls = new OperatorCalls(clock);
+        var hosts = new Hosts(changes, records, pki, clock, random);
+        Secret inventoryMaster = secrets.require(records, INVENTORY_MASTER);
+        var agents =
                 new GrpcAgents(epoch, Version.current(), inventoryMaster, hosts, timing, clock);
-        this.renewals = new Renewals(changes, records, pki, agents, clock);
-        Path held = config.state().resolve("artifacts");
-        this.releases = new ReleaseCatalog(held, config.k3sSource(), config.etcdSource(), store);
-        this.artifacts = new ArtifactStore(held, releases, room);
-        this.agentPackages =
-                new AgentPackages(
-                        InstalledFiles.agents(),
-                        AgentPackages.importDirectory(config.state()),
-                        changes,
-                        records);
+        var room = new Room();
+        Path cache = config.state().resolve("artifacts");
+        var releases = new ReleaseCatalog(cache, config.k3sSource(), config.etcdSource(), store);
+        Path imported = AgentPackages.importDirectory(config.state());
+        return new Foundation(
+                config,
+                lock,
+                store,
+                records,
+                secrets,
+                changes,
+                audit,
+                epoch,
+                restored,
+                new UnknownAgents(clock),
+                pki,
+                calls,
+                new Operators(changes, records, calls, pki, clock, random),
+                hosts,
+                new Renewals(changes, records, pki, agents, clock),
+                agents,
+                inventoryMaster,
+                room,
+                releases,
+                new ArtifactStore(cache, releases, room),
+                new AgentPackages(InstalledFiles.agents(), imported, changes, records),
+                metrics,
+                clock,
+                random);
     }
 
     /**
@@ -131,7 +164,7 @@ public final class Foundation implements AutoCloseable {
         try {
             var secrets = new SealedSecrets(KeyFile.read(keyFile(config), random));
             store = SqliteStore.open(file);
-            return new Foundation(config, lock, store, secrets, timing, clock, random);
+            return of(config, lock, store, secrets, timing, clock, random);
         } catch (IOException | RuntimeException failure) {
             if (store != null) {
                 store.close();
@@ -154,114 +187,9 @@ public final class Foundation implements AutoCloseable {
         return config.keyFile();
     }
 
-    /** As read at the start. */
-    public ControllerConfig config() {
-        return config;
-    }
-
-    /** The state itself, for what changes too often for an audit row each. */
-    public StateStore store() {
-        return store;
-    }
-
-    /** Reading of the state. */
-    public Records records() {
-        return records;
-    }
-
-    /** The only way to change the state. */
-    public Changes changes() {
-        return changes;
-    }
-
-    /** What looks after the record of the changes. */
-    AuditKeeper audit() {
-        return audit;
-    }
-
-    /** Sealed secrets in the state. */
-    public SealedSecrets secrets() {
-        return secrets;
-    }
-
-    /** That of this start, by which agents tell it from older ones. */
-    public Epoch epoch() {
-        return epoch;
-    }
-
-    /** The mark of a state that came from a backup; while it stands this controller only looks. */
-    public Optional<RestoredMark> restored() {
-        return restored;
-    }
-
-    /** Agents that the state does not accept. */
-    public UnknownAgents unknownAgents() {
-        return unknownAgents;
-    }
-
-    /** The controller's own certificates. */
-    public ControllerPki pki() {
-        return pki;
-    }
-
-    /** The calls that operators have open. */
-    public OperatorCalls operatorCalls() {
-        return operatorCalls;
-    }
-
-    /** Who may ask the controller. */
-    public Operators operators() {
-        return operators;
-    }
-
-    /** The hosts, as the state knows them. */
-    public Hosts hosts() {
-        return hosts;
-    }
-
-    /** What renews the hosts' certificates. */
-    Renewals renewals() {
-        return renewals;
-    }
-
-    /** The hosts, as their sessions reach them. */
-    public GrpcAgents agents() {
-        return agents;
-    }
-
-    /** The room on the controller's disks. */
-    public Room room() {
-        return room;
-    }
-
-    /** What is published. */
-    public ReleaseCatalog releases() {
-        return releases;
-    }
-
-    /** The published files that are held. */
-    public ArtifactStore artifacts() {
-        return artifacts;
-    }
-
-    /** The builds that agents may be upgraded to. */
-    public AgentPackages agentPackages() {
-        return agentPackages;
-    }
-
     /** The key of a host's digests of secret slots; the host gets it in its Welcome. */
     public Secret inventoryKey(HostId host) {
         return GrpcAgents.inventoryKey(inventoryMaster, host);
-    }
-
-    /** The time. */
-    public Clock clock() {
-        return clock;
-    }
-
-    /** Randomness fit for keys. */
-    public SecureRandom random() {
-        return random;
     }
 
     @Override

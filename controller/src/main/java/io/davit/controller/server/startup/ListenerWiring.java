@@ -175,6 +175,7 @@ final class ListenerWiring {
                                                 engine.clusters(),
                                                 certificate,
                                                 this::refused),
+                                        base.metrics(),
                                         base.clock()),
                                 new MonitoringToken(base.config().monitoringToken()),
                                 limits,
@@ -248,6 +249,7 @@ final class ListenerWiring {
         List<ServerServiceDefinition> definitions = GrpcListener.Offer.definitions(services);
         table.requireRows(peers, definitions);
         var interceptors = new ArrayList<ServerInterceptor>();
+        interceptors.add(base.metrics().calls());
         interceptors.add(
                 new Gate(
                         peers,

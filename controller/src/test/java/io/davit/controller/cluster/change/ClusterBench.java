@@ -137,7 +137,8 @@ public final class ClusterBench implements AutoCloseable {
                         artifacts,
                         bench.planner,
                         snapshotStore,
-                        bench.timer);
+                        bench.timer,
+                        (_, _) -> {});
         var executor =
                 new Executor(
                         bench.fleet,

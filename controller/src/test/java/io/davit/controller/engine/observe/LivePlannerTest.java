@@ -85,7 +85,8 @@ final class LivePlannerTest {
                         new Published(),
                         bench.planner,
                         BlobStore.NONE,
-                        bench.timer)
+                        bench.timer,
+                        (_, _) -> {})
                 .plan(
                         bench.spec,
                         bindings,

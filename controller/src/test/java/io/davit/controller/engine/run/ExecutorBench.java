@@ -71,7 +71,13 @@ public final class ExecutorBench {
         var artifacts = new Artifacts();
         planner =
                 new LivePlanner(
-                        bench.fleet, bench.material, artifacts, bench.planner, blobs, bench.timer);
+                        bench.fleet,
+                        bench.material,
+                        artifacts,
+                        bench.planner,
+                        blobs,
+                        bench.timer,
+                        (_, _) -> {});
         executor =
                 new Executor(
                         bench.fleet,

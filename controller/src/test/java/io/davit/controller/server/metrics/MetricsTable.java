@@ -11,6 +11,10 @@ final class MetricsTable {
         return table(FleetMetrics.ALL);
     }
 
+    static String activity() {
+        return table(ActivityMetrics.ALL);
+    }
+
     static String host() {
         return table(HostMetrics.ALL);
     }

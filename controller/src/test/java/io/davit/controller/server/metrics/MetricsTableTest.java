@@ -20,6 +20,7 @@ class MetricsTableTest {
         String wanted =
                 replaced(
                         replaced(text, "fleet", MetricsTable.fleet()), "host", MetricsTable.host());
+        wanted = replaced(wanted, "activity", MetricsTable.activity());
         if (Boolean.getBoolean("davit.write-reference")) {
             Files.writeString(REFERENCE, wanted);
             text = wanted;
@@ -39,7 +40,9 @@ class MetricsTableTest {
     @Test
     void namesFollowPrometheusConventions() {
         List<Metric> all =
-                Stream.concat(FleetMetrics.ALL.stream(), HostMetrics.ALL.stream()).toList();
+                Stream.of(FleetMetrics.ALL, HostMetrics.ALL, ActivityMetrics.ALL)
+                        .flatMap(List::stream)
+                        .toList();
         assertThat(all).extracting(Metric::name).doesNotHaveDuplicates();
         assertThat(all)
                 .allSatisfy(metric -> {
