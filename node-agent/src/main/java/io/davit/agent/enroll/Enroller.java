@@ -4,9 +4,9 @@ import io.davit.agent.identity.HostIdentity;
 import io.davit.agent.identity.IdentityStore;
 import io.davit.agent.identity.Machine;
 import io.davit.agent.link.Address;
-import io.davit.agent.link.Backoff;
 import io.davit.agent.link.ControllerChannels;
 import io.davit.agent.link.Failures;
+import io.davit.agent.link.JitteredBackoff;
 import io.davit.agent.link.WaitingLog;
 import io.davit.agent.system.HostClock;
 import io.davit.common.HostId;
@@ -85,7 +85,7 @@ public final class Enroller {
 
     /** Returns with an identity that is on disk; waits as long as that takes. */
     public HostIdentity enrol() throws InterruptedException {
-        var backoff = new Backoff(random);
+        var backoff = new JitteredBackoff(random);
         var waiting = new WaitingLog(LOG, clock, REMINDER);
         while (true) {
             switch (tokens.find()) {
@@ -103,7 +103,8 @@ public final class Enroller {
         }
     }
 
-    private Optional<HostIdentity> attempt(JoinToken token, Backoff backoff, WaitingLog waiting)
+    private Optional<HostIdentity> attempt(
+            JoinToken token, JitteredBackoff backoff, WaitingLog waiting)
             throws InterruptedException {
         try {
             KeyPair pair = keys.forToken(token.id(), machine);
@@ -144,7 +145,7 @@ public final class Enroller {
                         : asked.compareTo(PENDING_LONGEST) > 0 ? PENDING_LONGEST : asked);
     }
 
-    private void waitAfter(String why, JoinToken token, Backoff backoff)
+    private void waitAfter(String why, JoinToken token, JitteredBackoff backoff)
             throws InterruptedException {
         Duration pause = backoff.next();
         LOG.warn(

@@ -2,9 +2,9 @@ package io.davit.agent.session;
 
 import io.davit.agent.identity.HostIdentity;
 import io.davit.agent.link.Address;
-import io.davit.agent.link.Backoff;
 import io.davit.agent.link.ControllerChannels;
 import io.davit.agent.link.Failures;
+import io.davit.agent.link.JitteredBackoff;
 import io.davit.agent.session.IdentityKeeper.Rejoined;
 import io.davit.agent.step.engine.Engine;
 import io.davit.agent.system.HostClock;
@@ -100,7 +100,7 @@ public final class Session implements AutoCloseable {
      */
     public void hold(HostIdentity first, IdentityKeeper keeper) throws InterruptedException {
         HostIdentity identity = first;
-        var backoff = new Backoff(random);
+        var backoff = new JitteredBackoff(random);
         Thread reporter = Thread.ofVirtual().name("observation").start(this::reportChanges);
         try {
             while (true) {

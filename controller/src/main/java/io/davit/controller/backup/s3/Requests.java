@@ -1,5 +1,6 @@
 package io.davit.controller.backup.s3;
 
+import io.davit.common.Backoff;
 import io.davit.controller.artifact.http.InternetClient;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -32,7 +33,7 @@ final class Requests {
     private final BucketSettings settings;
     private final InternetClient client;
     private final Signature signature;
-    private final Duration pause;
+    private final Backoff backoff;
 
     /**
      * @param pause before the second attempt; twice as long before each other one
@@ -43,7 +44,7 @@ final class Requests {
         this.signature =
                 new Signature(
                         settings.endpoint(), "/" + settings.bucket(), settings.region(), clock);
-        this.pause = pause;
+        this.backoff = new Backoff(pause, LONGEST);
     }
 
     /**
@@ -66,7 +67,7 @@ final class Requests {
                     throw e;
                 }
             }
-            sleep(pause.multipliedBy(1L << (attempt - 1)));
+            sleep(backoff.delay(attempt));
         }
     }
 

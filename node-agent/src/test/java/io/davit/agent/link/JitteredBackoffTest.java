@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-final class BackoffTest {
+final class JitteredBackoffTest {
 
     @Test
     void drawsFromARangeThatDoublesUpToAMinute() {
@@ -16,7 +16,7 @@ final class BackoffTest {
             longest.add(Duration.ZERO);
         }
         for (long seed = 0; seed < 500; seed++) {
-            var backoff = new Backoff(new Random(seed));
+            var backoff = new JitteredBackoff(new Random(seed));
             for (int attempt = 0; attempt < 9; attempt++) {
                 var next = backoff.next();
                 long ceiling = Math.min(60_000, 1000L << attempt);
@@ -34,7 +34,7 @@ final class BackoffTest {
 
     @Test
     void startsAgainAfterSuccess() {
-        var backoff = new Backoff(new Random(1));
+        var backoff = new JitteredBackoff(new Random(1));
         for (int attempt = 0; attempt < 8; attempt++) {
             backoff.next();
         }
