@@ -17,9 +17,10 @@ import io.davit.controller.cluster.change.ClusterLifecycle;
 import io.davit.controller.cluster.change.ClusterVersions;
 import io.davit.controller.cluster.change.DesiredClusters;
 import io.davit.controller.cluster.change.OperationIds;
-import io.davit.controller.cluster.reconcile.PoolJoins;
-import io.davit.controller.cluster.reconcile.SpareMachines;
-import io.davit.controller.cluster.reconcile.WindowWatch;
+import io.davit.controller.cluster.reconcile.PoolJoinReconciler;
+import io.davit.controller.cluster.reconcile.ReconcileContext;
+import io.davit.controller.cluster.reconcile.SpareReconciler;
+import io.davit.controller.cluster.reconcile.WindowReconciler;
 import io.davit.controller.cluster.snapshot.SnapshotSource;
 import io.davit.controller.cluster.snapshot.SnapshotStore;
 import io.davit.controller.cluster.snapshot.Snapshots;
@@ -146,14 +147,17 @@ record ControllerProcess(
                         clock);
         var events = new EventLog(clock);
         var members = new StoredPoolMembers(changes, records);
+        var context = new ReconcileContext(lifecycle, clusters, stored, agents, events, timer);
         return new ControllerProcess(
                 lifecycle,
                 stored,
                 operations,
                 new Chores(
-                        new PoolJoins(lifecycle, clusters, members, stored, agents, events, timer),
-                        new SpareMachines(lifecycle, clusters, stored, agents, events, timer),
-                        new WindowWatch(clusters, operations, clock)));
+                        clusters,
+                        List.of(
+                                new WindowReconciler(clusters, operations, clock),
+                                new PoolJoinReconciler(context, members),
+                                new SpareReconciler(context))));
     }
 
     private static List<String> ids(StoredOperations stored) {

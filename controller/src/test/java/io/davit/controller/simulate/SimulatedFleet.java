@@ -702,7 +702,7 @@ public final class SimulatedFleet implements Agents {
                     return true;
                 }
             }
-            if (timer.now().isAfter(until)) {
+            if (deadline.isZero() || timer.now().isAfter(until)) {
                 return false;
             }
             timer.sleep(deadline.dividedBy(4)); // each sleep takes a moment, however long it is

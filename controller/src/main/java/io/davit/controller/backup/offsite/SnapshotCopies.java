@@ -2,7 +2,6 @@ package io.davit.controller.backup.offsite;
 
 import io.davit.controller.backup.archive.Passphrase;
 import io.davit.controller.backup.archive.SnapshotExport;
-import io.davit.controller.cluster.reconcile.PeriodicTask;
 import io.davit.controller.cluster.snapshot.Safekeeping;
 import io.davit.controller.cluster.snapshot.Snapshot;
 import io.davit.controller.cluster.snapshot.Snapshots;
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
  *       one, and is tried again later.
  * </ol>
  */
-public final class SnapshotCopies implements AutoCloseable {
+public final class SnapshotCopies {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCopies.class);
 
@@ -51,7 +50,6 @@ public final class SnapshotCopies implements AutoCloseable {
     private final Safekeeping safekeeping;
     private final SnapshotExport export;
     private final Settings settings;
-    private final PeriodicTask task;
 
     /** Whether a file is what its name says; it never becomes another one. */
     private final Map<CopyName, Boolean> known = new HashMap<>();
@@ -78,16 +76,10 @@ public final class SnapshotCopies implements AutoCloseable {
         this.safekeeping = safekeeping;
         this.export = export;
         this.settings = settings;
-        this.task = PeriodicTask.apart("snapshot-copies", this::look, AGAIN);
-    }
-
-    /** Begins to look. */
-    public void start() {
-        task.start();
     }
 
     /** Brings the place up to date; the pause until the next time. */
-    Duration look() {
+    public Duration look() {
         boolean well = true;
         for (String cluster : clusters.get()) {
             Optional<String> problem = problem(cluster);
@@ -202,10 +194,5 @@ public final class SnapshotCopies implements AutoCloseable {
             known.put(name, ours);
             return ours;
         }
-    }
-
-    @Override
-    public void close() {
-        task.close();
     }
 }

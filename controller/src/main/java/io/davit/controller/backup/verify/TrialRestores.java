@@ -1,7 +1,6 @@
 package io.davit.controller.backup.verify;
 
 import io.davit.common.AtomicFiles.Ownership;
-import io.davit.controller.cluster.reconcile.PeriodicTask;
 import io.davit.controller.cluster.snapshot.Safekeeping;
 import io.davit.controller.cluster.snapshot.Snapshot;
 import io.davit.controller.cluster.snapshot.Snapshots;
@@ -37,7 +36,7 @@ import org.slf4j.LoggerFactory;
  *       opens with a token that this controller has.
  * </ol>
  */
-public final class TrialRestores implements AutoCloseable {
+public final class TrialRestores {
 
     private static final Logger LOG = LoggerFactory.getLogger(TrialRestores.class);
 
@@ -61,7 +60,6 @@ public final class TrialRestores implements AutoCloseable {
     private final EtcdPrograms programs;
     private final Settings settings;
     private final Clock clock;
-    private final PeriodicTask task;
 
     /**
      * How and where.
@@ -90,34 +88,26 @@ public final class TrialRestores implements AutoCloseable {
         this.programs = programs;
         this.settings = settings;
         this.clock = clock;
-        this.task =
-                PeriodicTask.apart(
-                        "trial-restores",
-                        () -> {
-                            look();
-                            return BETWEEN_LOOKS;
-                        },
-                        BETWEEN_LOOKS);
     }
 
-    /** Removes what a crash left, and begins to look. */
-    public void start() {
+    /** Deletes the files of a test restore that a crash interrupted. */
+    public void deleteLeftovers() {
         try {
             empty();
         } catch (IOException e) {
             LOG.error("cannot empty {}: {}", settings.folder(), e.getMessage());
         }
-        task.start();
     }
 
-    /** Tries what is due, one after another. */
-    void look() throws InterruptedException {
+    /** Runs the test restores that are due, one at a time, and returns the next delay. */
+    public Duration look() throws InterruptedException {
         for (String cluster : clusters.get()) {
             var newest = snapshots.of(cluster).stream().filter(snapshots::present).findFirst();
             if (newest.isPresent() && isDue(cluster)) {
                 tryOut(newest.get());
             }
         }
+        return BETWEEN_LOOKS;
     }
 
     private boolean isDue(String cluster) {
@@ -223,10 +213,5 @@ public final class TrialRestores implements AutoCloseable {
                 }
             }
         }
-    }
-
-    @Override
-    public void close() {
-        task.close();
     }
 }

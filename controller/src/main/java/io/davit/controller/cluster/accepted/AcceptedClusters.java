@@ -30,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -95,6 +96,11 @@ public final class AcceptedClusters implements ClusterStore {
         return records.all(ClusterDocument.TABLE).stream()
                 .map(row -> accepted(row.value()))
                 .toList();
+    }
+
+    /** Reports the name of each cluster, now and whenever it is accepted, changed or removed. */
+    public void watch(Consumer<String> listener) {
+        changes.watch(ClusterDocument.TABLE, listener);
     }
 
     /** Those whose name is among these. */

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** The hosts as the state knows them, and what a person decides about them. */
@@ -78,6 +79,11 @@ public final class Hosts {
     /** What is to become of a host that was given up. */
     public Optional<Retirement> retirement(HostId id) {
         return records.find(Retirement.TABLE, id.value());
+    }
+
+    /** Reports the ID of each retired host, now and whenever its retirement changes. */
+    public void watchRetirements(Consumer<String> listener) {
+        changes.watch(Retirement.TABLE, listener);
     }
 
     /** Nothing of its cluster is left on a host that was given up. */

@@ -4,8 +4,10 @@ import io.davit.common.HostId;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * What happened to hosts since this controller started, in memory: the newest {@value #MOST}
@@ -18,6 +20,7 @@ public final class EventLog {
     static final int MOST_OF_A_HOST = 200;
 
     private final Deque<HostEvent> newest = new ArrayDeque<>();
+    private final List<Consumer<HostId>> sessionListeners = new ArrayList<>();
     private final Clock clock;
 
     /**
@@ -72,6 +75,14 @@ public final class EventLog {
             newest.removeFirst();
         }
         newest.addLast(new HostEvent(clock.instant(), host, kind, role, text));
+        if (kind == Kind.HOST_UP || kind == Kind.HOST_DOWN) {
+            sessionListeners.forEach(listener -> listener.accept(host));
+        }
+    }
+
+    /** Calls the listener, which must return quickly, when a host connects or disconnects. */
+    public synchronized void watchSessions(Consumer<HostId> listener) {
+        sessionListeners.add(listener);
     }
 
     /** Everything since then, oldest first. */

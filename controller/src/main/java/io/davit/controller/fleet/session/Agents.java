@@ -53,4 +53,9 @@ public interface Agents {
      * @return false when the deadline passed
      */
     boolean awaitConnected(HostId host, Duration deadline) throws InterruptedException;
+
+    /** Returns whether the host has a session now, without loading any host records. */
+    default boolean isConnected(HostId host) throws InterruptedException {
+        return awaitConnected(host, Duration.ZERO);
+    }
 }

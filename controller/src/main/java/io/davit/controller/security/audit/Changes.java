@@ -2,18 +2,23 @@ package io.davit.controller.security.audit;
 
 import io.davit.common.Secret;
 import io.davit.controller.state.store.ConflictException;
+import io.davit.controller.state.store.Records;
 import io.davit.controller.state.store.StateStore;
 import io.davit.controller.state.store.StoreException;
+import io.davit.controller.state.store.Table;
 import io.davit.controller.state.store.Transaction;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Clock;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -32,6 +37,7 @@ public final class Changes {
     private final StateStore store;
     private final AuditChain chain;
     private final Map<String, DeniedCalls> denied = new ConcurrentHashMap<>();
+    private final List<Consumer<Transaction>> watchers = new CopyOnWriteArrayList<>();
     private final Clock clock;
 
     /**
@@ -67,6 +73,7 @@ public final class Changes {
                 chain.append(transaction, change, "ok");
                 try {
                     transaction.commit();
+                    watchers.forEach(watcher -> watcher.accept(transaction));
                     return result;
                 } catch (ConflictException e) {
                     if (attempt == ATTEMPTS) {
@@ -80,6 +87,15 @@ public final class Changes {
         } finally {
             oneAtATime.unlock();
         }
+    }
+
+    /**
+     * Calls the listener with the ID of each record in the table, and then whenever a change writes
+     * or removes one. The listener runs under the lock for changes, so it must return quickly.
+     */
+    public void watch(Table<?> table, Consumer<String> listener) {
+        watchers.add(transaction -> transaction.writtenIds(table).forEach(listener));
+        new Records(store).all(table).forEach(row -> listener.accept(row.id()));
     }
 
     private static void requireRight() {

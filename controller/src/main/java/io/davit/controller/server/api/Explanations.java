@@ -5,7 +5,7 @@ import io.davit.common.ProbeDetails.LogLines;
 import io.davit.controller.cluster.accepted.AcceptedClusters;
 import io.davit.controller.cluster.accepted.StoredOperations;
 import io.davit.controller.cluster.accepted.StoredPoolMembers;
-import io.davit.controller.cluster.reconcile.PoolJoins;
+import io.davit.controller.cluster.reconcile.PoolJoinReconciler;
 import io.davit.controller.cluster.status.ClusterCondition;
 import io.davit.controller.cluster.status.ClusterObserver;
 import io.davit.controller.cluster.status.ClusterReadings;
@@ -222,8 +222,8 @@ final class Explanations {
                 .map(join ->
                         messages.blocker(
                                 Blocker.of(
-                                                PoolJoins.failure(join, operations),
-                                                join.attempts() < PoolJoins.MOST
+                                                PoolJoinReconciler.failure(join, operations),
+                                                join.attempts() < PoolJoinReconciler.MAX_ATTEMPTS
                                                         ? "Davit retries automatically"
                                                         : "fix the cause, then run `davit apply`")
                                         .at(join.name(), Role.WORKER.text())));

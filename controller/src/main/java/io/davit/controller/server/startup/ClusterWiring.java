@@ -7,6 +7,7 @@ import io.davit.controller.cluster.accepted.Acceptance;
 import io.davit.controller.cluster.accepted.AcceptedClusters;
 import io.davit.controller.cluster.accepted.ImportedVersions;
 import io.davit.controller.cluster.accepted.StoredOperations;
+import io.davit.controller.cluster.accepted.StoredPoolMembers;
 import io.davit.controller.cluster.agentupgrade.AgentUpgrades;
 import io.davit.controller.cluster.agentupgrade.UpgradeFleet;
 import io.davit.controller.cluster.agentupgrade.UpgradeRecord;
@@ -14,13 +15,16 @@ import io.davit.controller.cluster.change.ClusterLifecycle;
 import io.davit.controller.cluster.change.ClusterVersions;
 import io.davit.controller.cluster.change.DesiredClusters;
 import io.davit.controller.cluster.change.OperationIds;
-import io.davit.controller.cluster.reconcile.CertificateUpkeep;
-import io.davit.controller.cluster.reconcile.PeriodicTask;
-import io.davit.controller.cluster.reconcile.PoolJoins;
-import io.davit.controller.cluster.reconcile.RetiredHosts;
-import io.davit.controller.cluster.reconcile.SnapshotSchedule;
-import io.davit.controller.cluster.reconcile.SpareMachines;
-import io.davit.controller.cluster.reconcile.WindowWatch;
+import io.davit.controller.cluster.reconcile.CertificateReconciler;
+import io.davit.controller.cluster.reconcile.PoolJoinReconciler;
+import io.davit.controller.cluster.reconcile.ReconcileContext;
+import io.davit.controller.cluster.reconcile.Reconcilers;
+import io.davit.controller.cluster.reconcile.Reconcilers.Trigger;
+import io.davit.controller.cluster.reconcile.RetiredHostReconciler;
+import io.davit.controller.cluster.reconcile.SnapshotReconciler;
+import io.davit.controller.cluster.reconcile.SpareReconciler;
+import io.davit.controller.cluster.reconcile.WindowReconciler;
+import io.davit.controller.cluster.reconcile.WorkQueue;
 import io.davit.controller.cluster.snapshot.SnapshotSource;
 import io.davit.controller.cluster.status.ClusterObserver;
 import io.davit.controller.cluster.status.DriftWatch;
@@ -29,9 +33,10 @@ import io.davit.controller.engine.preflight.Preflight;
 import io.davit.controller.model.spec.SpecReader;
 import io.davit.controller.server.api.AgentVersions;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Builds the services that change clusters and report their status, and the background loops. */
+/** Builds the services that change clusters and report their status, and the reconcilers. */
 final class ClusterWiring {
 
     private static final Duration VERSION_REFRESH = Duration.ofDays(1);
@@ -46,13 +51,8 @@ final class ClusterWiring {
     final AgentVersions agentVersions;
     final AgentUpgrades upgrades;
 
-    private final PeriodicTask versionRefresh;
-    private final PoolJoins joins;
-    private final RetiredHosts retired;
-    private final CertificateUpkeep certificates;
-    private final SnapshotSchedule schedule;
-    private final SpareMachines spares;
-    private final WindowWatch windows;
+    private final StoredPoolMembers members;
+    private final Reconcilers reconcilers;
 
     ClusterWiring(Foundation base, StorageWiring stored, ExecutionWiring execution) {
         var config = base.config();
@@ -97,10 +97,9 @@ final class ClusterWiring {
                         clock);
 
         versions = new VersionConcerns(k3s, etcd);
-        versionRefresh =
-                new PeriodicTask("versions", () -> refreshVersions(clusters), VERSION_REFRESH);
         upkeep = new SnapshotUpkeep(base, clusters, stored.snapshots());
-        drifts = new DriftWatch(execution.planner(), clusters, operations, events, base.random());
+        var context = new ReconcileContext(lifecycle, clusters, operations, agents, events, timer);
+        drifts = new DriftWatch(context, execution.planner(), base.random());
         observer =
                 new ClusterObserver(
                         clusters,
@@ -127,14 +126,24 @@ final class ClusterWiring {
                         Version.current(),
                         ids::next);
 
-        joins =
-                new PoolJoins(
-                        lifecycle, clusters, stored.members(), operations, agents, events, timer);
-        retired = new RetiredHosts(base.hosts(), agents, base.epoch(), ids, events, timer);
-        certificates = new CertificateUpkeep(lifecycle, clusters, operations, clock);
-        spares = new SpareMachines(lifecycle, clusters, operations, agents, events, timer);
-        windows = new WindowWatch(clusters, execution.operations(), clock);
-        schedule = new SnapshotSchedule(lifecycle, clusters, stored.snapshots(), clock);
+        members = stored.members();
+        reconcilers = new Reconcilers(new WorkQueue(timer), clusters, base.hosts(), events);
+        reconcilers.perCluster(
+                "pool joins",
+                () -> new PoolJoinReconciler(context, members),
+                Trigger.CLUSTER_CHANGED,
+                Trigger.HOST_SESSION);
+        reconcilers.perCluster("spares", () -> new SpareReconciler(context), Trigger.HOST_SESSION);
+        reconcilers.perCluster("certificates", () -> new CertificateReconciler(context));
+        reconcilers.perCluster(
+                "snapshots", () -> new SnapshotReconciler(context, stored.snapshots()));
+        reconcilers.perCluster(
+                "windows", () -> new WindowReconciler(clusters, execution.operations(), clock));
+        reconcilers.perCluster("drift", () -> drifts);
+        reconcilers.perHost(
+                "retirement",
+                () -> new RetiredHostReconciler(context, base.hosts(), base.epoch(), ids));
+        reconcilers.global("versions", _ -> Optional.of(refreshVersions(clusters)));
     }
 
     /** New IDs sort after those of all stored operations and agent upgrades. */
@@ -152,28 +161,14 @@ final class ClusterWiring {
     }
 
     void start() {
-        joins.start();
-        retired.start();
-        certificates.start();
-        schedule.start();
-        upkeep.start();
-        spares.start();
-        windows.start();
+        PoolJoinReconciler.resetAttempts(members);
+        upkeep.start(reconcilers);
         upgrades.resume();
-        drifts.start();
-        versionRefresh.start();
+        reconcilers.queue().start();
     }
 
     void stop() {
-        versionRefresh.close();
-        drifts.close();
-        windows.close();
-        spares.close();
-        upkeep.close();
-        schedule.close();
-        certificates.close();
-        retired.close();
+        reconcilers.queue().close();
         upgrades.close();
-        joins.close();
     }
 }

@@ -9,6 +9,7 @@ import io.davit.controller.backup.verify.EtcdPrograms;
 import io.davit.controller.backup.verify.TrialRestores;
 import io.davit.controller.cluster.accepted.AcceptedClusters;
 import io.davit.controller.cluster.credentials.Escrow;
+import io.davit.controller.cluster.reconcile.Reconcilers;
 import io.davit.controller.cluster.snapshot.Safekeeping;
 import io.davit.controller.cluster.snapshot.Snapshot;
 import io.davit.controller.cluster.snapshot.Snapshots;
@@ -25,7 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** What is done with snapshots beside holding them, as the configuration says. */
-final class SnapshotUpkeep implements AutoCloseable {
+final class SnapshotUpkeep {
 
     private final Foundation base;
     private final AcceptedClusters clusters;
@@ -44,15 +45,10 @@ final class SnapshotUpkeep implements AutoCloseable {
         this.trials = settings.trials().map(this::trials);
     }
 
-    void start() {
-        copies.ifPresent(SnapshotCopies::start);
-        trials.ifPresent(TrialRestores::start);
-    }
-
-    @Override
-    public void close() {
-        copies.ifPresent(SnapshotCopies::close);
-        trials.ifPresent(TrialRestores::close);
+    void start(Reconcilers reconcilers) {
+        trials.ifPresent(TrialRestores::deleteLeftovers);
+        trials.ifPresent(it -> reconcilers.global("test restores", _ -> Optional.of(it.look())));
+        copies.ifPresent(it -> reconcilers.global("snapshot copies", _ -> Optional.of(it.look())));
     }
 
     private List<String> clusterNames() {

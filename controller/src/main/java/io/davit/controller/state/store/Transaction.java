@@ -101,6 +101,14 @@ public final class Transaction implements Reads {
         writes.put(table.key(id), Optional.empty());
     }
 
+    /** Returns the IDs of the records that this transaction writes or removes in a table. */
+    public List<String> writtenIds(Table<?> table) {
+        return writes.keySet().stream()
+                .filter(key -> key.startsWith(table.prefix()))
+                .map(table::id)
+                .toList();
+    }
+
     /** Whether anything was written so far. */
     public boolean writesSomething() {
         return !writes.isEmpty();

@@ -140,9 +140,7 @@ class TrialRestoresTest {
     void whatACrashLeftIsGoneWhenItStarts() throws Exception {
         Files.createDirectories(folder.resolve("etcd/data/member"));
         Files.writeString(folder.resolve("etcd/snapshot.db"), "every Secret");
-        try (var trials = trials(EtcdReleases.STAND_IN, OPENED, Duration.ofDays(7))) {
-            trials.start();
-            assertNothingLies();
-        }
+        trials(EtcdReleases.STAND_IN, OPENED, Duration.ofDays(7)).deleteLeftovers();
+        assertNothingLies();
     }
 }

@@ -1,8 +1,7 @@
 package io.davit.controller.cluster.change;
 
-import io.davit.controller.cluster.reconcile.PoolJoins;
-import io.davit.controller.cluster.reconcile.SpareMachines;
-import io.davit.controller.cluster.reconcile.WindowWatch;
+import io.davit.controller.cluster.accepted.AcceptedClusters;
+import io.davit.controller.cluster.reconcile.ClusterReconciler;
 import io.davit.controller.fleet.enroll.HostBinding;
 import io.davit.controller.fleet.enroll.PoolJoin;
 import io.davit.controller.fleet.enroll.PoolMember;
@@ -10,9 +9,10 @@ import io.davit.controller.security.audit.Actor;
 import io.davit.controller.security.audit.Change;
 import io.davit.controller.security.audit.Changes;
 import java.time.Instant;
+import java.util.List;
 
 /** What a controller does with nobody typing, one look at a time, for tests of other packages. */
-public record Chores(PoolJoins joins, SpareMachines spares, WindowWatch windows) {
+public record Chores(AcceptedClusters clusters, List<ClusterReconciler> reconcilers) {
 
     /** What enrolment with a pool's token leaves behind. */
     public static void enrol(Changes changes, PoolMember member, Instant now) {
@@ -33,8 +33,10 @@ public record Chores(PoolJoins joins, SpareMachines spares, WindowWatch windows)
     }
 
     public void look() throws InterruptedException {
-        windows.look();
-        joins.look();
-        spares.look();
+        for (var reconciler : reconcilers) {
+            for (var cluster : clusters.all()) {
+                reconciler.reconcile(cluster);
+            }
+        }
     }
 }

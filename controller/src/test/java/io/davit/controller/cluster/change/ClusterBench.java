@@ -18,8 +18,10 @@ import io.davit.controller.cluster.accepted.ClusterEnd;
 import io.davit.controller.cluster.accepted.SnapshotOrigins;
 import io.davit.controller.cluster.accepted.StoredOperations;
 import io.davit.controller.cluster.accepted.StoredPoolMembers;
-import io.davit.controller.cluster.reconcile.PoolJoins;
-import io.davit.controller.cluster.reconcile.RetiredHosts;
+import io.davit.controller.cluster.reconcile.ClusterReconciler;
+import io.davit.controller.cluster.reconcile.PoolJoinReconciler;
+import io.davit.controller.cluster.reconcile.ReconcileContext;
+import io.davit.controller.cluster.reconcile.RetiredHostReconciler;
 import io.davit.controller.cluster.snapshot.SnapshotSource;
 import io.davit.controller.cluster.snapshot.SnapshotStore;
 import io.davit.controller.cluster.snapshot.Snapshots;
@@ -80,7 +82,7 @@ public final class ClusterBench implements AutoCloseable {
     final Operations operations;
     public final StoredOperations stored;
     public final EventLog events;
-    public final PoolJoins joins;
+    public final PoolJoinReconciler joins;
     public final Path state = Files.createTempDirectory("davit-flow");
     final SealedSecrets secrets =
             new SealedSecrets(new Sealer("0a0a0a0a", Secret.of(new byte[32]), new SecureRandom()));
@@ -166,16 +168,27 @@ public final class ClusterBench implements AutoCloseable {
                         new OperationIds(clock, new SecureRandom(), List.of()),
                         clock);
         joins = newJoins();
-        drifts = new DriftWatch(planner, clusters, stored, events, new SecureRandom());
+        drifts = new DriftWatch(context(bench.fleet), planner, new SecureRandom());
     }
 
     /** Looks for members of pools on a clock of its own. */
-    public PoolJoins newJoins() {
+    public PoolJoinReconciler newJoins() {
         return newJoins(bench.fleet);
     }
 
-    public PoolJoins newJoins(Agents agents) {
-        return new PoolJoins(lifecycle, clusters, members, stored, agents, events, clock.timer());
+    public PoolJoinReconciler newJoins(Agents agents) {
+        return new PoolJoinReconciler(context(agents), members);
+    }
+
+    public ReconcileContext context(Agents agents) {
+        return new ReconcileContext(lifecycle, clusters, stored, agents, events, clock.timer());
+    }
+
+    /** Runs a reconciler once for each cluster. */
+    public void reconcile(ClusterReconciler reconciler) throws InterruptedException {
+        for (var cluster : clusters.all()) {
+            reconciler.reconcile(cluster);
+        }
     }
 
     /** As an operator does. */
@@ -246,14 +259,12 @@ public final class ClusterBench implements AutoCloseable {
                 random);
     }
 
-    public RetiredHosts newRetired(Hosts hosts) {
-        return new RetiredHosts(
+    public RetiredHostReconciler newRetired(Hosts hosts) {
+        return new RetiredHostReconciler(
+                context(bench.fleet),
                 hosts,
-                bench.fleet,
                 new Epoch(1, new Random(1)),
-                new OperationIds(clock, new SecureRandom(), List.of()),
-                events,
-                clock.timer());
+                new OperationIds(clock, new SecureRandom(), List.of()));
     }
 
     private static ApplySpec request(String yaml, String digest) {

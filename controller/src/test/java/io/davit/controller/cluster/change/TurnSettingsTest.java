@@ -8,8 +8,8 @@ import io.davit.controller.Specs;
 import io.davit.controller.cluster.change.ClusterLifecycle.AsksFirst;
 import io.davit.controller.cluster.change.ClusterLifecycle.Refused;
 import io.davit.controller.cluster.change.ClusterLifecycle.Started;
-import io.davit.controller.cluster.reconcile.PoolJoins;
-import io.davit.controller.cluster.reconcile.WindowWatch;
+import io.davit.controller.cluster.reconcile.PoolJoinReconciler;
+import io.davit.controller.cluster.reconcile.WindowReconciler;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.engine.run.WayBack;
@@ -116,7 +116,8 @@ class TurnSettingsTest {
 
     private OperationState afterDays(int days) {
         bench.bench.timer.set(Duration.ofDays(days));
-        new WindowWatch(bench.clusters, bench.operations, bench.bench.timer.clock()).look();
+        new WindowReconciler(bench.clusters, bench.operations, bench.bench.timer.clock())
+                .reconcile(bench.clusters.load("small"));
         return ended().state();
     }
 
@@ -387,9 +388,9 @@ class TurnSettingsTest {
     }
 
     private void hoursPass() throws InterruptedException {
-        for (int i = 0; i < 4 * PoolJoins.MOST; i++) {
+        for (int i = 0; i < 4 * PoolJoinReconciler.MAX_ATTEMPTS; i++) {
             bench.clock.advance(Duration.ofHours(1));
-            bench.joins.look();
+            bench.reconcile(bench.joins);
         }
         bench.idle();
     }

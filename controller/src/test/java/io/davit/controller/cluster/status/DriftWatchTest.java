@@ -41,7 +41,7 @@ class DriftWatchTest {
     }
 
     private Drift seen() throws InterruptedException {
-        bench.drifts.look();
+        bench.reconcile(bench.drifts);
         return bench.drifts.of("small").orElseThrow();
     }
 
@@ -151,7 +151,7 @@ class DriftWatchTest {
         bench.fleet().edit(id("w1"), "worker", "worker.config", "# by hand\n");
         bench.apply(Specs.SMALL);
         if (bench.clusters.running("small").isPresent()) {
-            bench.drifts.look();
+            bench.reconcile(bench.drifts);
             assertThat(bench.drifts.of("small")).isEmpty();
         }
         bench.idle();

@@ -28,12 +28,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A worker that was given up comes back. */
-class RetiredHostsTest {
+class RetiredHostReconcilerTest {
 
     private ClusterBench bench;
     private Hosts hosts;
     private HostId gone;
-    private RetiredHosts retired;
+    private RetiredHostReconciler retired;
 
     @BeforeEach
     void bringUp() throws Exception {
@@ -88,11 +88,11 @@ class RetiredHostsTest {
     @Test
     void itsWorkerRoleEndsByItselfOnce() throws Exception {
         retire(true);
-        retired.look();
+        retired.reconcile(gone.value());
         assertThat(works()).as("it is away").isTrue();
 
         bench.fleet().connected(gone, true);
-        retired.look();
+        retired.reconcile(gone.value());
 
         assertThat(works()).isFalse();
         assertThat(wipedAt()).isPresent();
@@ -101,8 +101,8 @@ class RetiredHostsTest {
                         "wiped: retired: uninstalled the worker role from the host, which was node"
                             + " w2 of cluster small; any local volumes remain in /var/lib/rancher");
         int steps = bench.fleet().applied().size();
-        retired.look();
-        bench.newRetired(hosts).look();
+        retired.reconcile(gone.value());
+        bench.newRetired(hosts).reconcile(gone.value());
         assertThat(bench.fleet().applied()).as("and nothing more is done").hasSize(steps);
         assertThat(hosts.find(gone).orElseThrow().state()).isEqualTo(HostState.RETIRED);
     }
@@ -118,7 +118,7 @@ class RetiredHostsTest {
         retire(true);
         bench.fleet().connected(gone, true);
 
-        retired.look();
+        retired.reconcile(gone.value());
 
         assertThat(works()).isFalse();
         assertThat(bench.fleet().stored(gone)).containsExactly(volume);
@@ -128,7 +128,7 @@ class RetiredHostsTest {
     void whereNobodyApprovedItNothingIsTouched() throws Exception {
         retire(false);
         bench.fleet().connected(gone, true);
-        retired.look();
+        retired.reconcile(gone.value());
         assertThat(works()).isTrue();
         assertThat(wipedAt()).isEmpty();
     }
@@ -136,7 +136,7 @@ class RetiredHostsTest {
     @Test
     void aHostOfAClusterIsNotLookedAt() throws Exception {
         bench.fleet().connected(gone, true);
-        retired.look();
+        retired.reconcile(gone.value());
         assertThat(works()).isTrue();
     }
 
@@ -145,11 +145,11 @@ class RetiredHostsTest {
         retire(true);
         bench.fleet().connected(gone, true);
         bench.fleet().loseContactAfter("retired/worker/remove");
-        retired.look();
+        retired.reconcile(gone.value());
         assertThat(wipedAt()).as("nobody was told how it ended").isEmpty();
         bench.fleet().connected(gone, true);
 
-        bench.newRetired(hosts).look();
+        bench.newRetired(hosts).reconcile(gone.value());
 
         assertThat(wipedAt()).isPresent();
         assertThat(told())
@@ -166,8 +166,8 @@ class RetiredHostsTest {
                 .fault(
                         "retired/worker/remove",
                         new StepOutcome.Blocked("a foreign mount point", "unmount it"));
-        retired.look();
-        retired.look();
+        retired.reconcile(gone.value());
+        retired.reconcile(gone.value());
         assertThat(told())
                 .singleElement()
                 .asString()
@@ -175,7 +175,7 @@ class RetiredHostsTest {
                         "failed: cannot clean up the host that was removed from its cluster: a"
                                 + " foreign mount point");
         bench.clock.advance(Duration.ofMinutes(2));
-        retired.look();
+        retired.reconcile(gone.value());
         assertThat(wipedAt()).isPresent();
     }
 
@@ -184,7 +184,7 @@ class RetiredHostsTest {
         retire(true);
         bench.fleet().connected(gone, true);
         hosts.wiped(gone, bench.clock.instant());
-        retired.look();
+        retired.reconcile(gone.value());
         assertThat(works()).as("it says so itself, not the state").isFalse();
     }
 }

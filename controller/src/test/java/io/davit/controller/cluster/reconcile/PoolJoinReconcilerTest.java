@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class PoolJoinsTest {
+class PoolJoinReconcilerTest {
 
     private static final String WEB =
             Specs.SMALL.replace(
@@ -82,7 +82,7 @@ class PoolJoinsTest {
 
     private void look(int times) throws InterruptedException {
         for (int i = 0; i < times; i++) {
-            bench.joins.look();
+            bench.reconcile(bench.joins);
         }
     }
 
@@ -118,8 +118,8 @@ class PoolJoinsTest {
     void oneThatNobodyHasObservedYetJoins() throws Exception {
         String name = enrolled(50);
         var joins = bench.newJoins(new Unobserved(bench.fleet()));
-        joins.look();
-        joins.look();
+        bench.reconcile(joins);
+        bench.reconcile(joins);
         bench.idle();
         assertThat(works(name)).isTrue();
     }
@@ -169,14 +169,16 @@ class PoolJoinsTest {
         assertThat(bench.events.since(bench.clock.instant().minusSeconds(3600)))
                 .anySatisfy(event ->
                         assertThat(event.text())
-                                .contains("attempt 1 of " + PoolJoins.MOST, "no kernel module"));
+                                .contains(
+                                        "attempt 1 of " + PoolJoinReconciler.MAX_ATTEMPTS,
+                                        "no kernel module"));
         for (int i = 0; i < 20; i++) {
             bench.clock.advance(Duration.ofMinutes(20));
             look(2);
             bench.idle();
         }
-        assertThat(owed(bad).attempts()).isEqualTo(PoolJoins.MOST);
-        assertThat(bench.stored.list("small", 100)).hasSize(1 + PoolJoins.MOST);
+        assertThat(owed(bad).attempts()).isEqualTo(PoolJoinReconciler.MAX_ATTEMPTS);
+        assertThat(bench.stored.list("small", 100)).hasSize(1 + PoolJoinReconciler.MAX_ATTEMPTS);
     }
 
     @Test
@@ -206,15 +208,20 @@ class PoolJoinsTest {
                 bench.members.owed().getFirst(),
                 join -> {
                     var worn = join;
-                    for (int i = 0; i < PoolJoins.MOST; i++) {
+                    for (int i = 0; i < PoolJoinReconciler.MAX_ATTEMPTS; i++) {
                         worn = worn.refused("full disk", bench.clock.instant());
                     }
                     return worn;
                 });
         look(3);
         assertThat(works(name)).isFalse();
-        try (var next = bench.newJoins()) {
-            next.start();
+        try (var queue = new WorkQueue(bench.clock.timer())) {
+            PoolJoinReconciler.resetAttempts(bench.members);
+            new Reconcilers(queue, bench.clusters, bench.hosts(), bench.events)
+                    .perCluster("pool joins", bench::newJoins);
+            WorkQueueTest.runDue(queue);
+            bench.clock.advance(Duration.ofSeconds(1));
+            queue.start();
             await().atMost(Duration.ofSeconds(60)).until(() -> works(name));
         }
         bench.idle();

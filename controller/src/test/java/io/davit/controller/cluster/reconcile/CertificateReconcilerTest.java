@@ -15,10 +15,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A cluster that nobody applies for a year keeps its certificates. */
-class CertificateUpkeepTest {
+class CertificateReconcilerTest {
 
     private ClusterBench bench;
-    private CertificateUpkeep upkeep;
+    private CertificateReconciler upkeep;
 
     @BeforeEach
     void bringUp() throws Exception {
@@ -30,12 +30,11 @@ class CertificateUpkeepTest {
 
     private void start() throws Exception {
         bench = new ClusterBench();
-        upkeep = new CertificateUpkeep(bench.lifecycle, bench.clusters, bench.stored, bench.clock);
+        upkeep = new CertificateReconciler(bench.context(bench.fleet()));
     }
 
     @AfterEach
     void stop() {
-        upkeep.close();
         bench.close();
     }
 
@@ -51,13 +50,13 @@ class CertificateUpkeepTest {
     @Test
     void theyAreMadeAnewBeforeTheyEndAndNothingRestarts() throws Exception {
         int starts = bench.fleet().totalStarts();
-        upkeep.look();
+        bench.reconcile(upkeep);
         assertThat(operations()).as("nothing is due").isEqualTo(1);
 
         bench.clock.advance(Duration.ofDays(300));
         bench.bench.timer.sleep(Duration.ofDays(300));
         bench.fleet().restartWanted(id("w1"), "worker", "k3s-agent");
-        upkeep.look();
+        bench.reconcile(upkeep);
         idle();
         var renewal = bench.stored.newest("small").orElseThrow();
         assertThat(renewal.state()).as("%s", renewal.causes()).isEqualTo(OperationState.DONE);
@@ -67,7 +66,7 @@ class CertificateUpkeepTest {
                 .hasSize(7);
         assertThat(bench.fleet().totalStarts()).isEqualTo(starts);
 
-        upkeep.look();
+        bench.reconcile(upkeep);
         assertThat(operations()).as("each is due once").isEqualTo(2);
     }
 
@@ -92,12 +91,12 @@ class CertificateUpkeepTest {
                         applied.causes(),
                         applied.outsideEnvelope(),
                         applied.next()));
-        upkeep.look();
+        bench.reconcile(upkeep);
         assertThat(operations()).isEqualTo(1);
 
         bench.clock.advance(Duration.ofDays(14));
         bench.bench.timer.sleep(Duration.ofDays(14));
-        upkeep.look();
+        bench.reconcile(upkeep);
         assertThat(operations()).isEqualTo(2);
         idle();
     }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class SpareMachinesTest {
+class SpareReconcilerTest {
 
     private static final String SPEC =
             Specs.SMALL.replace("  hosts:", "  spares: {after: 15m}\n  hosts:");
@@ -35,7 +35,7 @@ class SpareMachinesTest {
 
     private final Random random = new Random(7);
     private ClusterBench bench;
-    private SpareMachines spares;
+    private SpareReconciler spares;
     private HostId lost;
 
     @BeforeEach
@@ -48,19 +48,12 @@ class SpareMachinesTest {
 
     @AfterEach
     void stop() {
-        spares.close();
         bench.close();
     }
 
     /** As after a start of the controller. */
-    private SpareMachines newSpares() {
-        return new SpareMachines(
-                bench.lifecycle,
-                bench.clusters,
-                bench.stored,
-                bench.fleet(),
-                bench.events,
-                bench.clock.timer());
+    private SpareReconciler newSpares() {
+        return new SpareReconciler(bench.context(bench.fleet()));
     }
 
     private void apply(String yaml) throws Exception {
@@ -82,9 +75,9 @@ class SpareMachinesTest {
     /** The operation that began with this look, if one did. */
     private List<OperationRecord> after(Duration time) throws InterruptedException {
         var before = bench.stored.list("small", 100).size();
-        spares.look();
+        bench.reconcile(spares);
         bench.clock.advance(time);
-        spares.look();
+        bench.reconcile(spares);
         bench.idle();
         var all = bench.stored.list("small", 100);
         return all.subList(0, all.size() - before);
@@ -209,7 +202,7 @@ class SpareMachinesTest {
 
         bench.fleet().powerOff(lost);
         bench.fleet().powerOn(lost);
-        spares.look();
+        bench.reconcile(spares);
         bench.fleet().powerOff(lost);
         assertThat(after(Duration.ofMinutes(14))).as("it was here meanwhile").isEmpty();
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class SnapshotScheduleTest {
+class SnapshotReconcilerTest {
 
     private static final String SPEC =
             Specs.SMALL.replace(
@@ -26,13 +26,18 @@ class SnapshotScheduleTest {
                     "    version: 3.5.16\n    snapshots: {every: 6h, keep: 3}\n");
 
     private ClusterBench bench;
-    private SnapshotSchedule schedule;
+    private WorkQueue queue;
 
     @BeforeEach
     void bringUp() throws Exception {
         bench = new ClusterBench();
-        schedule =
-                new SnapshotSchedule(bench.lifecycle, bench.clusters, bench.snapshots, bench.clock);
+        queue = new WorkQueue(bench.clock.timer());
+        new Reconcilers(queue, bench.clusters, bench.hosts(), bench.events)
+                .perCluster(
+                        "snapshots",
+                        () ->
+                                new SnapshotReconciler(
+                                        bench.context(bench.fleet()), bench.snapshots));
         assertThat(bench.apply(SPEC, bench.planned(SPEC)))
                 .isInstanceOf(ClusterLifecycle.Started.class);
         bench.idle();
@@ -40,13 +45,13 @@ class SnapshotScheduleTest {
 
     @AfterEach
     void stop() {
-        schedule.close();
+        queue.close();
         bench.close();
     }
 
     private List<String> after(Duration time) throws InterruptedException {
         bench.clock.advance(time);
-        schedule.look();
+        WorkQueueTest.runDue(queue);
         bench.idle();
         return bench.snapshots.of("small").stream().map(Snapshot::name).toList();
     }
