@@ -1,5 +1,7 @@
 package io.davit.cli.host;
 
+import static io.davit.cli.view.Words.orDash;
+
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.ControllerCall;
 import io.davit.cli.common.Output;
@@ -100,9 +102,5 @@ final class HostList {
         }
         // "unassigned" would suggest that a retired host is a spare.
         return host.getState().startsWith("retired") ? "-" : host.getCluster();
-    }
-
-    private static String orDash(String text) {
-        return text.isEmpty() ? "-" : text;
     }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Formats counts, host lists and empty cells. */
-final class Words {
+public final class Words {
 
     private static final int MOST_NAMES = 8;
     private static final int NAMES_IF_SHORTENED = 2;
@@ -46,7 +46,7 @@ final class Words {
         return text.replaceAll("(?<![\\w./-])" + Pattern.quote(host) + "(?![\\w./-])", "HOST");
     }
 
-    static String orDash(String text) {
+    public static String orDash(String text) {
         return text.isEmpty() ? "-" : text;
     }
 }

@@ -8,6 +8,7 @@ import io.davit.controller.model.spec.ClusterSpec;
 import io.davit.controller.model.spec.DefaultVersions;
 import io.davit.controller.model.spec.Problem;
 import io.davit.controller.model.spec.ReadSpec;
+import io.davit.controller.model.spec.RepeatedProblems;
 import io.davit.controller.model.spec.SpecReader;
 import io.davit.controller.model.version.EtcdVersion;
 import io.davit.controller.model.version.K3sMinor;
@@ -127,14 +128,14 @@ public final class ClusterVersions {
         }
         var known =
                 clusters.problems(read.spec().get().cluster().name()).stream()
-                        .map(ClusterVersions::saying)
+                        .map(ClusterVersions::identity)
                         .toList();
-        return read.problems().stream().filter(it -> known.contains(saying(it))).toList();
+        return read.problems().stream().filter(it -> known.contains(identity(it))).toList();
     }
 
-    private static String saying(Problem problem) {
-        String field = problem.path().replaceAll("\\[[0-9]+]", "");
-        return problem.code() + " " + field + " " + problem.message();
+    private static List<String> identity(Problem problem) {
+        return List.of(
+                problem.code(), RepeatedProblems.anyIndex(problem.path()), problem.message());
     }
 
     private boolean mayKeep(Actor actor) {

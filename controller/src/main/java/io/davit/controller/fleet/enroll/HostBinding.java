@@ -10,4 +10,9 @@ public record HostBinding(String cluster, String name) {
 
     /** By HostId. */
     public static final Table<HostBinding> TABLE = new Table<>("binding", HostBinding.class);
+
+    /** Returns whether the text is this host's NAME or CLUSTER/NAME. */
+    public boolean isNamed(String text) {
+        return text.equals(name) || text.equals(cluster + "/" + name);
+    }
 }

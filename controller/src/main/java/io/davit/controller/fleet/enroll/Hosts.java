@@ -110,7 +110,7 @@ public final class Hosts {
     public HostId resolve(String prefix) {
         List<HostId> named =
                 bindings().entrySet().stream()
-                        .filter(it -> isMeant(prefix, it.getValue()))
+                        .filter(it -> it.getValue().isNamed(prefix))
                         .map(it -> new HostId(it.getKey()))
                         .toList();
         if (named.size() > 1) {
@@ -122,12 +122,13 @@ public final class Hosts {
         return named.isEmpty() ? byDigits(prefix) : named.getFirst();
     }
 
-    private static boolean isMeant(String said, HostBinding place) {
-        return said.equals(place.name()) || said.equals(place.cluster() + "/" + place.name());
+    /** Returns whether an operator's text is long enough to identify a host, and starts its ID. */
+    public static boolean isIdPrefix(String text, String id) {
+        return text.length() >= SHORTEST_PREFIX && id.startsWith(text);
     }
 
     private HostId byDigits(String prefix) {
-        if (prefix.length() < SHORTEST_PREFIX || !prefix.matches("[0-9a-f]{6,32}")) {
+        if (!prefix.matches("[0-9a-f]{6,32}")) {
             throw Answers.refusal(
                     Status.INVALID_ARGUMENT,
                     "cannot find host \"%s\": expected its name in a cluster, or at least %d digits of its ID%s"

@@ -46,7 +46,8 @@ public final class RepeatedProblems {
         return shown;
     }
 
-    private static String anyIndex(String path) {
+    /** Replaces each list index in a field path with {@code [*]}. */
+    public static String anyIndex(String path) {
         return INDEX.matcher(path).replaceAll("[*]");
     }
 }

@@ -16,6 +16,8 @@ import io.davit.controller.engine.operation.StepRecord;
 import io.davit.controller.engine.operation.StepState;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.engine.run.Operations;
+import io.davit.controller.fleet.enroll.HostBinding;
+import io.davit.controller.fleet.enroll.Hosts;
 import io.davit.controller.fleet.health.Watched;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.HostAwayException;
@@ -124,9 +126,8 @@ final class Explanations {
 
     private static boolean names(String subject, AcceptedCluster cluster, HostSpec host) {
         String id = cluster.bindings().host(host.name()).map(HostId::value).orElse("");
-        return subject.equals(host.name())
-                || subject.equals(cluster.spec().cluster().name() + "/" + host.name())
-                || subject.length() >= 6 && id.startsWith(subject);
+        return Hosts.isIdPrefix(subject, id)
+                || new HostBinding(cluster.record().cluster(), host.name()).isNamed(subject);
     }
 
     private WhyResponse operation(OperationRecord operation) {

@@ -15,7 +15,6 @@ import java.util.function.Predicate;
 /** Hosts that are in no cluster, and what each of them waits for. */
 final class FreeHosts {
 
-    private static final int SHORTEST_PREFIX = 6;
     private static final int SHOWN_DIGITS = 12;
 
     private final Hosts hosts;
@@ -54,7 +53,7 @@ final class FreeHosts {
 
     private static boolean names(String subject, HostRecord host) {
         return subject.equals(host.description().hostname())
-                || subject.length() >= SHORTEST_PREFIX && host.id().startsWith(subject);
+                || Hosts.isIdPrefix(subject, host.id());
     }
 
     private WhyResponse answer(String subject, List<HostRecord> found) {

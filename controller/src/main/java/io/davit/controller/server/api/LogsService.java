@@ -29,7 +29,6 @@ public final class LogsService extends LogsGrpc.LogsImplBase {
     private static final String AGENT = "davit-agent";
     private static final int MOST_TAIL = 10_000;
     private static final int LONGEST_CURSOR = 256;
-    private static final int SHORTEST_ID_PREFIX = 6;
 
     private final Hosts hosts;
     private final AcceptedClusters clusters;
@@ -54,9 +53,8 @@ public final class LogsService extends LogsGrpc.LogsImplBase {
         }
 
         boolean matches(String given) {
-            return given.equals(name())
-                    || given.equals(uniqueName())
-                    || (given.length() >= SHORTEST_ID_PREFIX && record.id().startsWith(given));
+            return Hosts.isIdPrefix(given, record.id())
+                    || place.map(it -> it.isNamed(given)).orElse(given.equals(name()));
         }
     }
 
