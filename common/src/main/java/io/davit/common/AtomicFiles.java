@@ -93,6 +93,17 @@ public final class AtomicFiles {
         }
     }
 
+    /** Deletes a directory with its contents, if it exists. Does not follow links. Not atomic. */
+    public static void deleteTree(Path directory) throws IOException {
+        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+            try (var paths = Files.walk(directory)) {
+                for (Path path : paths.toList().reversed()) {
+                    Files.deleteIfExists(path);
+                }
+            }
+        }
+    }
+
     /** Makes renames and removals in this directory last. */
     public static void syncDirectory(Path directory) throws IOException {
         try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {

@@ -7,8 +7,9 @@ import java.util.Set;
 /** What Davit asks of a machine: for the plan, which refuses, and for the doctors, which tell. */
 public final class HostNeeds {
 
-    private static final Map<String, Set<String>> SYSTEMS =
-            Map.of("debian", Set.of("12", "13"), "ubuntu", Set.of("22.04", "24.04", "26.04"));
+    /** The supported OS releases: ID and VERSION_ID of os-release, joined by a hyphen. */
+    public static final Set<String> SYSTEMS =
+            Set.of("debian-12", "debian-13", "ubuntu-22.04", "ubuntu-24.04", "ubuntu-26.04");
 
     /** The same, for people. */
     public static final String SYSTEMS_TEXT = "Debian 12 and 13, Ubuntu 22.04, 24.04 and 26.04";
@@ -55,7 +56,16 @@ public final class HostNeeds {
      * @param id as in os-release: "debian"
      */
     public static boolean supports(String id, String version) {
-        return SYSTEMS.getOrDefault(id, Set.of()).contains(version);
+        return SYSTEMS.contains(id + "-" + version);
+    }
+
+    /** Returns this machine's architecture as Go and Debian name it, such as "amd64". */
+    public static String arch() {
+        return switch (System.getProperty("os.arch", "")) {
+            case "amd64", "x86_64" -> "amd64";
+            case "aarch64" -> "arm64";
+            case String other -> other;
+        };
     }
 
     /**

@@ -1,8 +1,5 @@
 package io.davit.common;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -35,15 +32,7 @@ public final class K3sKeys {
 
     /** The table that is built in. */
     public static K3sKeys standard() {
-        try (var table = K3sKeys.class.getResourceAsStream("k3s-keys.tsv")) {
-            if (table == null) {
-                throw new IllegalStateException(
-                        "cannot read k3s-keys.tsv: it is not in the package");
-            }
-            return parse(new String(table.readAllBytes(), StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read k3s-keys.tsv", e);
-        }
+        return parse(Resources.text(K3sKeys.class, "k3s-keys.tsv"));
     }
 
     static K3sKeys parse(String table) {

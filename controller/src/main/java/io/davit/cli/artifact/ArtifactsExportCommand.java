@@ -3,6 +3,7 @@ package io.davit.cli.artifact;
 import io.davit.cli.client.CliException;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.Output;
+import io.davit.common.HostNeeds;
 import io.davit.controller.artifact.bundle.BadBundleException;
 import io.davit.controller.artifact.bundle.BundleExport;
 import io.davit.controller.artifact.bundle.OsRelease;
@@ -215,10 +216,10 @@ final class ArtifactsExportCommand implements Callable<Integer> {
         }
         for (String system : systems) {
             String[] parts = system.split("=", 2);
-            if (!OsRelease.KNOWN.contains(parts[0])) {
+            if (!HostNeeds.SYSTEMS.contains(parts[0])) {
                 throw usage(
                         "\"" + parts[0] + "\" is not a supported OS release",
-                        "use one of " + String.join(", ", new TreeSet<>(OsRelease.KNOWN)));
+                        "use one of " + String.join(", ", new TreeSet<>(HostNeeds.SYSTEMS)));
             }
             if (parts.length == 1 && !own.equals(Optional.of(parts[0]))) {
                 throw usage(

@@ -3,6 +3,7 @@ package io.davit.cli.common;
 import com.google.protobuf.Timestamp;
 import io.davit.cli.client.CliException;
 import io.davit.cli.client.ExitCode;
+import io.davit.cli.view.Lengths;
 import io.davit.controller.model.spec.DurationText;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,22 +29,12 @@ public final class Times {
             return "-";
         }
         long seconds = at.getSeconds() - now.getEpochSecond();
-        String length = length(Math.abs(seconds));
+        String length = Lengths.of(seconds);
         return seconds >= 0 ? "in " + length : length + " ago";
     }
 
     /** Formats a past time, such as "3m ago". A time that is ahead of this clock is "0s ago". */
     public static String ago(Timestamp at, Instant now) {
         return at.getSeconds() >= now.getEpochSecond() ? "0s ago" : relative(at, now);
-    }
-
-    private static String length(long seconds) {
-        if (seconds < 120) {
-            return seconds + "s";
-        }
-        if (seconds < 120 * 60) {
-            return seconds / 60 + "m";
-        }
-        return seconds < 48 * 3600 ? seconds / 3600 + "h" : seconds / 86400 + "d";
     }
 }

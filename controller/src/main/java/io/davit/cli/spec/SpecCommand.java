@@ -2,10 +2,8 @@ package io.davit.cli.spec;
 
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.OutputOptions;
-import java.io.IOException;
+import io.davit.common.Resources;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,15 +38,7 @@ public final class SpecCommand {
     private SpecCommand() {}
 
     private static String resource(String name) {
-        try (var in = SpecCommand.class.getResourceAsStream(name)) {
-            if (in == null) {
-                throw new IllegalStateException(
-                        "cannot read " + name + ": it is not in the package");
-            }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + name, e);
-        }
+        return Resources.text(SpecCommand.class, name);
     }
 
     private static int print(CommandSpec command, String text) {

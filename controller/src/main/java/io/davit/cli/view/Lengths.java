@@ -3,11 +3,11 @@ package io.davit.cli.view;
 import com.google.protobuf.Timestamp;
 
 /** Lengths of time as people read them, in one unit: "12s", "5m", "3h", "2d". */
-final class Lengths {
+public final class Lengths {
 
     private Lengths() {}
 
-    static String of(long seconds) {
+    public static String of(long seconds) {
         long length = Math.abs(seconds);
         if (length < 120) {
             return length + "s";

@@ -61,12 +61,6 @@ public final class VersionsText {
     }
 
     private static String age(long seconds) {
-        if (seconds < 120) {
-            return Math.max(0, seconds) + "s ago";
-        }
-        if (seconds < 120 * 60) {
-            return seconds / 60 + "m ago";
-        }
-        return seconds < 48 * 3600 ? seconds / 3600 + "h ago" : seconds / 86400 + "d ago";
+        return Lengths.of(Math.max(0, seconds)) + " ago";
     }
 }

@@ -56,7 +56,7 @@ public final class FactsReader {
                         .setOsId(os.getOrDefault("ID", ""))
                         .setOsVersion(os.getOrDefault("VERSION_ID", ""))
                         .setKernel(line("/proc/sys/kernel/osrelease"))
-                        .setArch(arch())
+                        .setArch(HostNeeds.arch())
                         .setCpus((int) text("/proc/cpuinfo").lines().filter(this::isCpu).count())
                         .setMemoryBytes(memory())
                         .setCgroupVersion(exists("/sys/fs/cgroup/cgroup.controllers") ? 2 : 1)
@@ -143,14 +143,6 @@ public final class FactsReader {
 
     private boolean isCpu(String line) {
         return line.startsWith("processor") && line.contains(":");
-    }
-
-    private static String arch() {
-        return switch (System.getProperty("os.arch", "")) {
-            case "amd64", "x86_64" -> "amd64";
-            case "aarch64" -> "arm64";
-            case String other -> other;
-        };
     }
 
     private long memory() {

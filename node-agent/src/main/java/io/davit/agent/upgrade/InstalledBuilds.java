@@ -56,7 +56,7 @@ final class InstalledBuilds {
                     "not using the installed copy of build {}: {}",
                     order.getBuild(),
                     e.getMessage());
-            removeAll(tree);
+            AtomicFiles.deleteTree(tree);
             return false;
         }
     }
@@ -136,13 +136,13 @@ final class InstalledBuilds {
             throws RefusedException, IOException, InterruptedException {
         tell.accept("unpacking");
         Path fresh = home.resolve(".new");
-        removeAll(fresh);
+        AtomicFiles.deleteTree(fresh);
         Files.createDirectory(fresh);
         try {
             BuildReader.unpack(archive, fresh);
             BuildReader.verify(fresh, order.getVersion(), order.getBuild());
         } catch (IOException e) {
-            removeAll(fresh);
+            AtomicFiles.deleteTree(fresh);
             Files.deleteIfExists(archive);
             throw new RefusedException(
                     "not_valid",
@@ -159,16 +159,5 @@ final class InstalledBuilds {
         Files.move(fresh, home.resolve(order.getBuild()), StandardCopyOption.ATOMIC_MOVE);
         Files.delete(archive);
         AtomicFiles.syncDirectory(home);
-    }
-
-    private static void removeAll(Path directory) throws IOException {
-        if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path path : all.toList().reversed()) {
-                Files.delete(path);
-            }
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.davit.controller.artifact.bundle;
 
+import io.davit.common.AtomicFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ final class AptDownload {
      */
     List<Path> fetch(List<String> packages, String arch, Optional<Path> sources, Path folder)
             throws IOException, InterruptedException {
-        remove(folder);
+        AtomicFiles.deleteTree(folder);
         Path archives = folder.resolve("cache/archives");
         Files.createDirectories(archives.resolve("partial"));
         Files.createDirectories(folder.resolve("state/lists/partial"));
@@ -80,16 +81,5 @@ final class AptDownload {
         });
         argv.addAll(arguments);
         return argv;
-    }
-
-    /** A folder of our own with everything in it. */
-    static void remove(Path folder) throws IOException {
-        if (Files.exists(folder)) {
-            try (Stream<Path> all = Files.walk(folder)) {
-                for (Path path : all.sorted(java.util.Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
-                }
-            }
-        }
     }
 }

@@ -115,7 +115,7 @@ public final class BundleExport {
         Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
         AtomicFiles.syncDirectory(
                 Optional.ofNullable(target.toAbsolutePath().getParent()).orElse(Path.of("/")));
-        AptDownload.remove(folder);
+        AtomicFiles.deleteTree(folder);
         return made;
     }
 

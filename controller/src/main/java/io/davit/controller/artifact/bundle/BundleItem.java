@@ -1,5 +1,6 @@
 package io.davit.controller.artifact.bundle;
 
+import io.davit.common.HostNeeds;
 import io.davit.common.Names;
 import io.davit.common.StrictTar;
 import io.davit.controller.model.version.EtcdVersion;
@@ -150,7 +151,7 @@ public record BundleItem(
         return switch (product()) {
             case K3S -> "a version such as v1.34.1+k3s1";
             case ETCD -> "a version such as 3.5.16";
-            default -> "one of " + String.join(", ", new TreeSet<>(OsRelease.KNOWN));
+            default -> "one of " + String.join(", ", new TreeSet<>(HostNeeds.SYSTEMS));
         };
     }
 
@@ -158,7 +159,7 @@ public record BundleItem(
         return switch (product()) {
             case K3S -> K3sVersion.parse(version).isPresent();
             case ETCD -> EtcdVersion.parse(version).isPresent();
-            default -> OsRelease.KNOWN.contains(version);
+            default -> HostNeeds.SYSTEMS.contains(version);
         };
     }
 }

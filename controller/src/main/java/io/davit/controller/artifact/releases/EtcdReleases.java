@@ -1,5 +1,6 @@
 package io.davit.controller.artifact.releases;
 
+import io.davit.common.Resources;
 import io.davit.controller.model.spec.DefaultVersions.Choice;
 import io.davit.controller.model.spec.DefaultVersions.Chosen;
 import io.davit.controller.model.spec.DefaultVersions.NotChosen;
@@ -8,8 +9,6 @@ import io.davit.controller.model.version.EtcdVersion;
 import io.davit.controller.model.version.K3sMinor;
 import io.davit.controller.model.version.K3sVersion;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -41,18 +40,10 @@ public final class EtcdReleases {
 
     /** The same where bundles may have brought some. */
     public static EtcdReleases of(String artifacts, ImportedReleases brought) {
-        try (var table = EtcdReleases.class.getResourceAsStream("etcd-versions.tsv")) {
-            if (table == null) {
-                throw new IllegalStateException(
-                        "cannot read etcd-versions.tsv: it is not in the package");
-            }
-            return new EtcdReleases(
-                    EtcdCatalog.parse(new String(table.readAllBytes(), StandardCharsets.UTF_8)),
-                    artifacts.startsWith("/") ? Optional.of(Path.of(artifacts)) : Optional.empty(),
-                    brought);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read etcd-versions.tsv", e);
-        }
+        return new EtcdReleases(
+                EtcdCatalog.parse(Resources.text(EtcdReleases.class, "etcd-versions.tsv")),
+                artifacts.startsWith("/") ? Optional.of(Path.of(artifacts)) : Optional.empty(),
+                brought);
     }
 
     /** The etcd for this K3s. */

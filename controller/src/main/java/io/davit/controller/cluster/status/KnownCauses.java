@@ -1,9 +1,6 @@
 package io.davit.controller.cluster.status;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.davit.common.Resources;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,14 +24,7 @@ public final class KnownCauses {
 
     /** The table that this program was built with. */
     public static KnownCauses compiledIn() {
-        try (InputStream in = KnownCauses.class.getResourceAsStream(TABLE)) {
-            if (in == null) {
-                throw new IllegalStateException("cannot find " + TABLE);
-            }
-            return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + TABLE, e);
-        }
+        return parse(Resources.text(KnownCauses.class, TABLE));
     }
 
     /**

@@ -1,13 +1,10 @@
 package io.davit.controller.model.kubernetes;
 
+import io.davit.common.Resources;
 import io.davit.controller.model.version.K3sMinor;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -41,16 +38,11 @@ public final class KubernetesOptions {
 
     private static KubernetesOptions load() {
         var table = new KubernetesOptions();
-        try (var in =
-                Objects.requireNonNull(
-                        KubernetesOptions.class.getResourceAsStream("kubernetes-options.tsv"))) {
-            new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .forEach(line -> table.add(List.of(line.split("\t"))));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Resources.text(KubernetesOptions.class, "kubernetes-options.tsv")
+                .lines()
+                .filter(line -> !line.startsWith("#"))
+                .forEach(line -> table.add(List.of(line.split("\t"))));
+
         return table;
     }
 

@@ -312,7 +312,7 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
     }
 
     /** Of hosts, as given on a command line. */
-    private static Set<String> names(List<String> given) {
+    static Set<String> names(List<String> given) {
         for (String name : given) {
             if (!Names.isLabel(name)) {
                 throw Answers.refusal(

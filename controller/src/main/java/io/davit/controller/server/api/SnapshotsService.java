@@ -32,7 +32,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Snapshots of etcd, for operators: everything but what is in them. */
 public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplBase {
@@ -153,12 +152,12 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
                             new RestoreSnapshot(
                                     clusterOf(request.getName()),
                                     request.getName(),
-                                    names(
+                                    ClustersService.names(
                                             request.getReplaceList().stream()
                                                     .map(it -> it.split("=", 2)[0])
                                                     .toList()),
                                     addresses(request.getReplaceList()),
-                                    names(request.getOffList()),
+                                    ClustersService.names(request.getOffList()),
                                     request.getWithVersions()
                                             ? Optional.of(versionsOf(request.getName()))
                                             : Optional.empty(),
@@ -230,17 +229,6 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
             }
         }
         return addresses;
-    }
-
-    private static Set<String> names(List<String> given) {
-        for (String name : given) {
-            if (!Names.isLabel(name)) {
-                throw Answers.refusal(
-                        Status.INVALID_ARGUMENT,
-                        "\"%s\" is not a valid host name".formatted(Names.printable(name)));
-            }
-        }
-        return Set.copyOf(given);
     }
 
     /** As operators see it. */

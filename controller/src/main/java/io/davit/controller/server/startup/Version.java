@@ -1,8 +1,6 @@
 package io.davit.controller.server.startup;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import io.davit.common.Resources;
 
 /** The version that was built. */
 public final class Version {
@@ -11,13 +9,6 @@ public final class Version {
 
     /** Such as {@code 0.1.0}. */
     public static String current() {
-        try (InputStream in = Version.class.getResourceAsStream("version.txt")) {
-            if (in == null) {
-                throw new IllegalStateException("cannot find version.txt in the program");
-            }
-            return new String(in.readAllBytes(), StandardCharsets.US_ASCII).strip();
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot read version.txt in the program", e);
-        }
+        return Resources.text(Version.class, "version.txt").strip();
     }
 }

@@ -1,5 +1,6 @@
 package io.davit.controller.state.files;
 
+import io.davit.common.AtomicFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -7,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.stream.Stream;
 
 /**
  * A folder in which a state is copied or made, of this process's user alone, which is gone when it
@@ -47,7 +47,7 @@ public final class ScratchFolder implements AutoCloseable {
         try {
             if (OwnFolder.against(left).isEmpty()
                     && Files.getLastModifiedTime(left).toInstant().isBefore(old)) {
-                removeAll(left);
+                AtomicFiles.deleteTree(left);
             }
         } catch (NoSuchFileException e) {
             // whoever made it has removed it meanwhile
@@ -61,14 +61,6 @@ public final class ScratchFolder implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        removeAll(path);
-    }
-
-    private static void removeAll(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.toList().reversed()) {
-                Files.deleteIfExists(file);
-            }
-        }
+        AtomicFiles.deleteTree(path);
     }
 }

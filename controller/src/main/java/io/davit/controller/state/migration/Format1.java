@@ -1,12 +1,9 @@
 package io.davit.controller.state.migration;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import io.davit.common.Resources;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -61,15 +58,12 @@ enum Format1 {
 
     /** Reads the resource, which has one line {@code TABLE FIELD...} for each table. */
     private Map<String, Set<String>> fieldsByTable() {
-        try (var in = Objects.requireNonNull(Format1.class.getResourceAsStream(resource))) {
-            var fields = new HashMap<String, Set<String>>();
-            for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
-                List<String> words = List.of(line.split(" "));
-                fields.put(words.getFirst(), new TreeSet<>(words.subList(1, words.size())));
-            }
-            return fields;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+
+        var fields = new HashMap<String, Set<String>>();
+        for (String line : Resources.text(Format1.class, resource).split("\n")) {
+            List<String> words = List.of(line.split(" "));
+            fields.put(words.getFirst(), new TreeSet<>(words.subList(1, words.size())));
         }
+        return fields;
     }
 }

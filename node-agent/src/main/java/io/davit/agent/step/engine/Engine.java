@@ -8,6 +8,7 @@ import io.davit.agent.step.context.EngineParts;
 import io.davit.agent.step.context.EnginePorts;
 import io.davit.agent.step.context.EngineState;
 import io.davit.agent.system.HostSystem;
+import io.davit.common.HostNeeds;
 import io.davit.common.Secret;
 import io.davit.proto.agent.v1.CheckResult;
 import io.davit.proto.agent.v1.ExecuteBatch;
@@ -47,15 +48,7 @@ public interface Engine extends WatchedHost, AutoCloseable {
                         Catalogue.compiledIn(),
                         ports,
                         EngineState.open(stateDirectory));
-        return StepEngine.start(parts, agentVersion, arch());
-    }
-
-    private static String arch() {
-        return switch (System.getProperty("os.arch", "")) {
-            case "amd64", "x86_64" -> "amd64";
-            case "aarch64" -> "arm64";
-            case String other -> other;
-        };
+        return StepEngine.start(parts, agentVersion, HostNeeds.arch());
     }
 
     /**
