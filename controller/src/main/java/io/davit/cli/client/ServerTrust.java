@@ -2,6 +2,7 @@ package io.davit.cli.client;
 
 import io.davit.common.CheckedChain;
 import io.davit.common.JavaTls;
+import io.davit.common.RejectingTrustManager;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -12,7 +13,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Java's own check of a server's chain and name, left out where it has passed before. */
-final class ServerTrust extends X509ExtendedTrustManager {
+final class ServerTrust extends RejectingTrustManager {
 
     private final X509ExtendedTrustManager java;
     private final List<X509Certificate> roots;
@@ -58,31 +59,6 @@ final class ServerTrust extends X509ExtendedTrustManager {
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
             throws CertificateException {
         java.checkServerTrusted(chain, type, socket);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String type)
-            throws CertificateException {
-        throw new CertificateException(
-                "cannot verify the certificate without the server's host name");
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
-            throws CertificateException {
-        checkClientTrusted(chain, type);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
-            throws CertificateException {
-        checkClientTrusted(chain, type);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String type)
-            throws CertificateException {
-        throw new CertificateException("the davit command does not accept connections");
     }
 
     @Override

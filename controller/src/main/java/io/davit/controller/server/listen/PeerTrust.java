@@ -1,22 +1,21 @@
 package io.davit.controller.server.listen;
 
-import java.io.IOException;
+import io.davit.common.JavaTls;
+import io.davit.common.RejectingTrustManager;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Lets in whoever has a certificate that one of the issuers of the moment has signed. The JDK's own
  * check does the work; this one gives it other anchors when there are others.
  */
-final class PeerTrust extends X509ExtendedTrustManager {
+final class PeerTrust extends RejectingTrustManager {
 
     private final Supplier<List<X509Certificate>> issuers;
     private volatile Check check;
@@ -30,15 +29,8 @@ final class PeerTrust extends X509ExtendedTrustManager {
 
         static Check of(List<X509Certificate> issuers) {
             try {
-                var anchors = KeyStore.getInstance(KeyStore.getDefaultType());
-                anchors.load(null, null);
-                for (X509Certificate issuer : issuers) {
-                    anchors.setCertificateEntry(issuer.getSerialNumber().toString(16), issuer);
-                }
-                var factory = TrustManagerFactory.getInstance("PKIX");
-                factory.init(anchors);
-                return new Check(issuers, (X509ExtendedTrustManager) factory.getTrustManagers()[0]);
-            } catch (GeneralSecurityException | IOException e) {
+                return new Check(issuers, JavaTls.trusting(issuers));
+            } catch (GeneralSecurityException e) {
                 throw new IllegalStateException("cannot load the CAs for client certificates", e);
             }
         }
@@ -68,29 +60,5 @@ final class PeerTrust extends X509ExtendedTrustManager {
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
         now().checkClientTrusted(chain, authType, engine);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String authType)
-            throws CertificateException {
-        throw new CertificateException("a listener does not verify server certificates");
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
-            throws CertificateException {
-        checkServerTrusted(chain, authType);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
-            throws CertificateException {
-        checkServerTrusted(chain, authType);
-    }
-
-    /** None: who is told names shows no certificate of an issuer that came later. */
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-        return new X509Certificate[0];
     }
 }
