@@ -8,6 +8,7 @@ import io.davit.cli.client.ExitCode;
 import io.davit.controller.Specs;
 import io.davit.controller.server.startup.ControllerRig;
 import io.davit.controller.server.startup.Engine;
+import io.davit.controller.server.startup.IdleEngine;
 import io.davit.controller.server.startup.TestAgent;
 import io.davit.proto.operator.v1.AgentsGrpc;
 import io.davit.proto.operator.v1.AgentsUpgrade;
@@ -63,7 +64,7 @@ class PreviewAndWatchTest {
     @BeforeEach
     void start() throws IOException {
         System.setProperty("user.home", home.toString());
-        Engine idle = Engine.idle();
+        Engine idle = IdleEngine.create();
         rig =
                 ControllerRig.start(
                         home.resolve("controller"),

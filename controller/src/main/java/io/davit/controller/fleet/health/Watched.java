@@ -1,8 +1,5 @@
 package io.davit.controller.fleet.health;
 
-import java.util.List;
-import java.util.Map;
-
 /**
  * The names of the agents' watched probes that are asked for by name here, as they are on the wire.
  * A test holds them to the agents' catalogue. Others are told, counted and remembered all the same.
@@ -70,36 +67,6 @@ public final class Watched {
 
     /** Asked of any host: whether a machine answers at an address. */
     public static final String ADDRESS_TAKEN = "address-taken";
-
-    private static final String HOST = "host";
-
-    /** Those that are watched, by role. */
-    static final Map<String, List<String>> BY_ROLE =
-            Map.of(
-                    ETCD, List.of(ETCD_HEALTH, ETCD_NUMBERS),
-                    LOAD_BALANCER, List.of(HAPROXY, BACKENDS, VIRTUAL_IP),
-                    CONTROL_PLANE, List.of(READYZ, KUBELET, WORKLOADS),
-                    WORKER, List.of(KUBELET));
-
-    /** Those that are asked for outside of plans, by role. */
-    static final Map<String, List<String>> ASKED =
-            Map.of(
-                    HOST, List.of(ADDRESS_TAKEN),
-                    ETCD, List.of(LOG, MEMBER, LOCAL_DATA),
-                    LOAD_BALANCER, List.of(LOG),
-                    CONTROL_PLANE,
-                            List.of(
-                                    LOG,
-                                    NODE_STATES,
-                                    NODE_PAGE,
-                                    PERSISTENT_VOLUMES,
-                                    LOCAL_DATA,
-                                    READYZ,
-                                    REQUESTED_APIS,
-                                    WEBHOOKS,
-                                    PACKAGED_CHARTS,
-                                    HELD_PODS),
-                    WORKER, List.of(LOG, LOCAL_DATA));
 
     private Watched() {}
 }

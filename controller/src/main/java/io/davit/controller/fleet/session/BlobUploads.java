@@ -6,15 +6,6 @@ import java.io.IOException;
 /** Takes what hosts send because a step asked for it. */
 public interface BlobUploads {
 
-    /** Nobody has asked for anything. */
-    static BlobUploads closed() {
-        return (_, _, _) -> {
-            throw new BlobRefusedException(
-                    BlobRefusedException.Cause.NOT_ASKED,
-                    "the controller did not request this file");
-        };
-    }
-
     /**
      * Begins to take one. It is to be ended, by finishing or by discarding it.
      *

@@ -52,24 +52,4 @@ public interface ClusterSource {
     default List<VersionConcern> versions(AcceptedCluster cluster) {
         return List.of();
     }
-
-    /** None. */
-    static ClusterSource none() {
-        return new ClusterSource() {
-            @Override
-            public List<AcceptedCluster> all() {
-                return List.of();
-            }
-
-            @Override
-            public Optional<OperationRecord> newestOperation(String cluster) {
-                return Optional.empty();
-            }
-
-            @Override
-            public Optional<Drift> drift(String cluster) {
-                return Optional.empty();
-            }
-        };
-    }
 }

@@ -4,12 +4,10 @@ import io.davit.controller.fleet.session.ArtifactFiles;
 import io.davit.controller.fleet.session.ArtifactGate;
 import io.davit.controller.fleet.session.BlobUploads;
 import io.davit.controller.fleet.session.CertificateSigner;
-import io.davit.controller.fleet.session.CertificateSigner.CertificateRefusedException;
 import io.davit.controller.server.metrics.ClusterSource;
 import io.grpc.BindableService;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -40,22 +38,5 @@ public record Engine(
     public Engine {
         operatorServices = List.copyOf(operatorServices);
         localServices = List.copyOf(localServices);
-    }
-
-    /** One that runs nothing: nothing is signed, nothing may be fetched or sent. */
-    public static Engine idle() {
-        return new Engine(
-                List.of(),
-                List.of(),
-                (_, operation, step, _) -> {
-                    throw new CertificateRefusedException(
-                            "step " + step + " of operation " + operation + " is not running");
-                },
-                (_, _) -> false,
-                _ -> Optional.empty(),
-                BlobUploads.closed(),
-                ClusterSource.none(),
-                Map::of,
-                () -> {});
     }
 }

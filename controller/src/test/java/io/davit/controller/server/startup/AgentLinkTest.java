@@ -22,7 +22,6 @@ import io.davit.controller.model.observed.ObservedHost;
 import io.davit.controller.plan.material.Content;
 import io.davit.controller.plan.step.AgentWork;
 import io.davit.controller.plan.step.ProbeCall;
-import io.davit.controller.server.metrics.ClusterSource;
 import io.davit.proto.agent.v1.AgentGatewayGrpc;
 import io.davit.proto.agent.v1.AgentMessage;
 import io.davit.proto.agent.v1.ArtifactChunk;
@@ -116,7 +115,7 @@ class AgentLinkTest {
                                                         ? Optional.of(FetchableFile.of(file))
                                                         : Optional.empty(),
                                         blobs,
-                                        ClusterSource.none(),
+                                        IdleEngine.noClusters(),
                                         Map::of,
                                         () -> {}));
         Credential admin = rig.newAdmin("anna");

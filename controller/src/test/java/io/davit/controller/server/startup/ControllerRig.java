@@ -75,7 +75,7 @@ public final class ControllerRig implements AutoCloseable {
     }
 
     public static ControllerRig start(Path directory) throws IOException {
-        return new ControllerRig(directory, _ -> Engine.idle());
+        return new ControllerRig(directory, _ -> IdleEngine.create());
     }
 
     public static ControllerRig start(Path directory, Function<Foundation, Engine> engine)
@@ -132,7 +132,7 @@ public final class ControllerRig implements AutoCloseable {
     /** Stops it and starts it again on the same state. */
     public void restart() throws IOException {
         serving.close();
-        serving = start(_ -> Engine.idle());
+        serving = start(_ -> IdleEngine.create());
     }
 
     /** Starts it on what is on the disk now, after {@link #close}. */

@@ -74,7 +74,7 @@ class OperatorRightsTest {
                         directory,
                         foundation -> {
                             base.set(foundation);
-                            Engine idle = Engine.idle();
+                            Engine idle = IdleEngine.create();
                             return new Engine(
                                     List.of(new EndlessOperations(), new SlowClusters()),
                                     idle.localServices(),

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.davit.common.Digests;
 import io.davit.common.HostId;
-import io.davit.controller.server.metrics.ClusterSource;
 import io.davit.proto.agent.v1.AgentGatewayGrpc;
 import io.davit.proto.agent.v1.BlobChunk;
 import io.davit.proto.agent.v1.BlobHead;
@@ -56,7 +55,7 @@ class PutBlobTest {
                                         (_, _) -> false,
                                         _ -> Optional.empty(),
                                         blobs,
-                                        ClusterSource.none(),
+                                        IdleEngine.noClusters(),
                                         Map::of,
                                         () -> {}));
         agent = new TestAgent();
