@@ -1,25 +1,14 @@
 package io.davit.agent.health;
 
 import io.davit.agent.system.Printable;
-import io.davit.common.NodeState;
 import io.davit.common.ProbeDetails;
-import io.davit.proto.agent.v1.Backend;
-import io.davit.proto.agent.v1.BackendServer;
 import io.davit.proto.agent.v1.EtcdMember;
-import io.davit.proto.agent.v1.EtcdNumbers;
-import io.davit.proto.agent.v1.ListedMember;
-import io.davit.proto.agent.v1.LogLines;
-import io.davit.proto.agent.v1.Node;
+import io.davit.proto.agent.v1.LocalPathKind;
 import io.davit.proto.agent.v1.NodeCondition;
-import io.davit.proto.agent.v1.NodeConditions;
-import io.davit.proto.agent.v1.NodeStates;
-import io.davit.proto.agent.v1.VirtualIp;
-import io.davit.proto.agent.v1.Workload;
-import io.davit.proto.agent.v1.Workloads;
 
 /**
- * What probes tell, as messages. What peers say is shown to people: nothing of it is a terminal
- * escape, nothing is endless.
+ * Converts probe results to messages. Text from peers is shortened, and its control characters are
+ * escaped.
  */
 public final class ProbeToWire {
 
@@ -27,7 +16,7 @@ public final class ProbeToWire {
 
     private ProbeToWire() {}
 
-    /** A reading that was asked for. */
+    /** Converts a reading that the controller requested. */
     public static io.davit.proto.agent.v1.ProbeReading reading(
             String role, String probe, ProbeReading reading) {
         return io.davit.proto.agent.v1.ProbeReading.newBuilder()
@@ -43,132 +32,160 @@ public final class ProbeToWire {
         var message = io.davit.proto.agent.v1.ProbeDetails.newBuilder();
         switch (details) {
             case ProbeDetails.None _ -> {}
-            case ProbeDetails.EtcdNumbers numbers -> message.setEtcdNumbers(numbers(numbers));
-            case ProbeDetails.EtcdMember member -> message.setEtcdMember(member(member));
-            case ProbeDetails.Backend backend -> message.setBackend(backend(backend));
-            case ProbeDetails.VirtualIp virtual ->
-                    message.setVirtualIp(
-                            VirtualIp.newBuilder()
-                                    .setAddress(text(virtual.address()))
-                                    .setHeld(virtual.held()));
-            case ProbeDetails.Node node ->
-                    message.setNode(
-                            Node.newBuilder()
-                                    .setUid(text(node.uid()))
-                                    .setKubeletVersion(text(node.kubeletVersion()))
-                                    .setReady(condition(node.ready())));
-            case ProbeDetails.NodeConditions nodes -> message.setNodeConditions(conditions(nodes));
-            case ProbeDetails.NodeStates nodes -> message.setNodeStates(states(nodes));
-            case ProbeDetails.Workloads workloads ->
-                    message.setWorkloads(
-                            Workloads.newBuilder()
-                                    .addAllLacking(
-                                            workloads.lacking().stream()
-                                                    .map(ProbeToWire::workload)
-                                                    .toList()));
-            case ProbeDetails.RequestedApis requested ->
-                    message.setRequestedApis(ClusterToWire.requestedApis(requested));
-            case ProbeDetails.Webhooks webhooks ->
-                    message.setWebhooks(ClusterToWire.webhooks(webhooks));
-            case ProbeDetails.PackagedCharts charts ->
-                    message.setPackagedCharts(ClusterToWire.packagedCharts(charts));
-            case ProbeDetails.HeldPods pods -> message.setHeldPods(ClusterToWire.heldPods(pods));
-            case ProbeDetails.PersistentVolumes volumes ->
-                    message.setPersistentVolumes(VolumesToWire.persistentVolumes(volumes));
-            case ProbeDetails.LocalData data -> message.setLocalData(VolumesToWire.localData(data));
+            case ProbeDetails.EtcdNumbers it ->
+                    message.getEtcdNumbersBuilder()
+                            .setHasLeader(it.hasLeader())
+                            .setIsLeader(it.isLeader())
+                            .setIsLearner(it.isLearner())
+                            .setDbSizeBytes(it.dbSizeBytes())
+                            .setDbSizeInUseBytes(it.dbSizeInUseBytes())
+                            .setDbSizeQuotaBytes(it.dbSizeQuotaBytes());
+            case ProbeDetails.EtcdMember it -> member(it, message.getEtcdMemberBuilder());
+            case ProbeDetails.VirtualIp it ->
+                    message.getVirtualIpBuilder().setAddress(text(it.address())).setHeld(it.held());
+            case ProbeDetails.Node it ->
+                    message.getNodeBuilder()
+                            .setUid(text(it.uid()))
+                            .setKubeletVersion(text(it.kubeletVersion()))
+                            .setReady(condition(it.ready()));
+            case ProbeDetails.NodeConditions nodes -> {
+                var list = message.getNodeConditionsBuilder();
+                nodes.ready().forEach((name, it) -> list.putReady(text(name), condition(it)));
+            }
+            case ProbeDetails.Backend backend -> {
+                var list = message.getBackendBuilder();
+                for (var it : backend.servers()) {
+                    list.addServersBuilder()
+                            .setName(text(it.name()))
+                            .setUp(it.up())
+                            .setStatus(text(it.status()))
+                            .setCheck(text(it.check()));
+                }
+            }
+            case ProbeDetails.NodeStates page -> {
+                var list = message.getNodeStatesBuilder().setNextPage(page.nextPage());
+                for (var it : page.nodes()) {
+                    list.addNodesBuilder()
+                            .setName(text(it.name()))
+                            .setUid(text(it.uid()))
+                            .setUnschedulable(it.unschedulable())
+                            .setCordonedBy(text(it.cordonedBy()))
+                            .setLabelsAndTaints(text(it.labelsAndTaints()))
+                            .setReady(text(it.ready()))
+                            .setKubeletVersion(text(it.kubeletVersion()));
+                }
+            }
+            case ProbeDetails.Workloads workloads -> {
+                var list = message.getWorkloadsBuilder();
+                for (var it : workloads.lacking()) {
+                    list.addLackingBuilder()
+                            .setName(text(it.name()))
+                            .setAvailable(it.available())
+                            .setWanted(it.wanted())
+                            .setWhy(text(it.why()))
+                            .setSeconds(
+                                    (int) Math.min(it.lasting().toSeconds(), Integer.MAX_VALUE));
+                }
+            }
+            case ProbeDetails.RequestedApis requested -> {
+                var list = message.getRequestedApisBuilder();
+                for (var it : requested.apis()) {
+                    list.addApisBuilder()
+                            .setGroupVersion(text(it.groupVersion()))
+                            .setResource(text(it.resource()))
+                            .setRemovedRelease(text(it.removedRelease()));
+                }
+            }
+            case ProbeDetails.Webhooks webhooks -> {
+                var list = message.getWebhooksBuilder();
+                for (var it : webhooks.webhooks()) {
+                    list.addWebhooksBuilder()
+                            .setConfiguration(text(it.configuration()))
+                            .setName(text(it.name()))
+                            .setService(text(it.service()))
+                            .setOnlyNode(text(it.onlyNode()))
+                            .setAskedAboutSystemPods(it.askedAboutSystemPods());
+                }
+            }
+            case ProbeDetails.PackagedCharts charts -> {
+                var list = message.getPackagedChartsBuilder();
+                for (var it : charts.charts()) {
+                    list.addChartsBuilder().setName(text(it.name())).setOwnValues(it.ownValues());
+                }
+            }
+            case ProbeDetails.HeldPods held -> {
+                var list = message.getHeldPodsBuilder();
+                for (var it : held.pods()) {
+                    list.addPodsBuilder()
+                            .setPod(text(it.pod()))
+                            .setBudget(text(it.budget()))
+                            .setWanted(it.wanted())
+                            .setPods(it.pods());
+                }
+            }
+            case ProbeDetails.PersistentVolumes page -> {
+                var list = message.getPersistentVolumesBuilder().setNextPage(page.nextPage());
+                for (var it : page.volumes()) {
+                    list.addVolumesBuilder()
+                            .setName(text(it.name()))
+                            .setPath(text(it.path()))
+                            .setNode(text(it.node()))
+                            .setClaim(text(it.claim()))
+                            .setReclaimPolicy(text(it.reclaimPolicy()))
+                            .setCapacity(text(it.capacity()))
+                            .setEphemeral(it.ephemeral());
+                }
+            }
+            case ProbeDetails.LocalData page -> {
+                var list = message.getLocalDataBuilder().setNextPage(page.nextPage());
+                for (var it : page.paths()) {
+                    list.addPathsBuilder()
+                            .setPath(text(it.path()))
+                            .setSizeBytes(it.sizeBytes())
+                            .setSizeIsPartial(it.sizeIsPartial())
+                            .setKind(kind(it.kind()));
+                }
+            }
             case ProbeDetails.LogLines log ->
-                    message.setLogLines(
-                            LogLines.newBuilder()
-                                    .addAllLines(
-                                            log.lines().stream().map(ProbeToWire::text).toList()));
+                    message.getLogLinesBuilder()
+                            .addAllLines(log.lines().stream().map(ProbeToWire::text).toList());
         }
         return message.build();
     }
 
-    private static EtcdNumbers numbers(ProbeDetails.EtcdNumbers numbers) {
-        return EtcdNumbers.newBuilder()
-                .setHasLeader(numbers.hasLeader())
-                .setIsLeader(numbers.isLeader())
-                .setIsLearner(numbers.isLearner())
-                .setDbSizeBytes(numbers.dbSizeBytes())
-                .setDbSizeInUseBytes(numbers.dbSizeInUseBytes())
-                .setDbSizeQuotaBytes(numbers.dbSizeQuotaBytes())
-                .build();
-    }
-
-    private static EtcdMember member(ProbeDetails.EtcdMember member) {
-        var message =
-                EtcdMember.newBuilder()
-                        .setMemberId(text(member.memberId()))
-                        .setLeaderId(text(member.leaderId()))
-                        .setIsLearner(member.isLearner())
-                        .setRaftIndex(member.raftIndex())
-                        .setDbSizeBytes(member.dbSizeBytes())
-                        .setDowngradeTo(member.downgradeTo())
-                        .setServedRead(member.servedRead());
-        for (ProbeDetails.ListedMember listed : member.members()) {
-            message.addMembers(
-                    ListedMember.newBuilder()
-                            .setId(text(listed.id()))
-                            .setName(text(listed.name()))
-                            .setIsLearner(listed.isLearner()));
+    private static void member(ProbeDetails.EtcdMember member, EtcdMember.Builder message) {
+        message.setMemberId(text(member.memberId()))
+                .setLeaderId(text(member.leaderId()))
+                .setIsLearner(member.isLearner())
+                .setRaftIndex(member.raftIndex())
+                .setDbSizeBytes(member.dbSizeBytes())
+                .setDowngradeTo(member.downgradeTo())
+                .setServedRead(member.servedRead());
+        for (var it : member.members()) {
+            message.addMembersBuilder()
+                    .setId(text(it.id()))
+                    .setName(text(it.name()))
+                    .setIsLearner(it.isLearner());
         }
-        return message.build();
     }
 
-    private static Backend backend(ProbeDetails.Backend backend) {
-        var message = Backend.newBuilder();
-        for (ProbeDetails.Server server : backend.servers()) {
-            message.addServers(
-                    BackendServer.newBuilder()
-                            .setName(text(server.name()))
-                            .setUp(server.up())
-                            .setStatus(text(server.status()))
-                            .setCheck(text(server.check())));
-        }
-        return message.build();
-    }
-
-    private static NodeCondition condition(ProbeDetails.NodeReady condition) {
+    private static NodeCondition condition(ProbeDetails.NodeReady ready) {
         return NodeCondition.newBuilder()
-                .setStatus(text(condition.status()))
-                .setReason(text(condition.reason()))
-                .setMessage(text(condition.message()))
+                .setStatus(text(ready.status()))
+                .setReason(text(ready.reason()))
+                .setMessage(text(ready.message()))
                 .build();
     }
 
-    private static NodeConditions conditions(ProbeDetails.NodeConditions nodes) {
-        var message = NodeConditions.newBuilder();
-        nodes.ready().forEach((name, ready) -> message.putReady(text(name), condition(ready)));
-        return message.build();
+    private static LocalPathKind kind(ProbeDetails.LocalPath.Kind kind) {
+        return switch (kind) {
+            case VOLUME -> LocalPathKind.LOCAL_PATH_KIND_VOLUME;
+            case ADDED_FILE -> LocalPathKind.LOCAL_PATH_KIND_ADDED_FILE;
+            case EXTERNAL -> LocalPathKind.LOCAL_PATH_KIND_EXTERNAL;
+        };
     }
 
-    private static NodeStates states(ProbeDetails.NodeStates nodes) {
-        var message = NodeStates.newBuilder().setNextPage(nodes.nextPage());
-        for (NodeState node : nodes.nodes()) {
-            message.addNodesBuilder()
-                    .setName(text(node.name()))
-                    .setUid(text(node.uid()))
-                    .setUnschedulable(node.unschedulable())
-                    .setCordonedBy(text(node.cordonedBy()))
-                    .setLabelsAndTaints(text(node.labelsAndTaints()))
-                    .setReady(text(node.ready()))
-                    .setKubeletVersion(text(node.kubeletVersion()));
-        }
-        return message.build();
-    }
-
-    private static Workload workload(ProbeDetails.Workload workload) {
-        return Workload.newBuilder()
-                .setName(text(workload.name()))
-                .setAvailable(workload.available())
-                .setWanted(workload.wanted())
-                .setWhy(text(workload.why()))
-                .setSeconds((int) Math.min(workload.lasting().toSeconds(), Integer.MAX_VALUE))
-                .build();
-    }
-
-    static String text(String foreign) {
+    private static String text(String foreign) {
         return Printable.line(foreign, LONGEST_TEXT);
     }
 }

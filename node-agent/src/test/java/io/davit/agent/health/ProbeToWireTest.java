@@ -121,6 +121,12 @@ final class ProbeToWireTest {
     }
 
     @Test
+    void anEmptyListKeepsItsKind() {
+        assertThat(ProbeToWire.details(new ProbeDetails.HeldPods(List.of())).hasHeldPods())
+                .isTrue();
+    }
+
+    @Test
     void whatAPeerSaysIsShortAndNoTerminalEscape() {
         var said =
                 ProbeToWire.details(
