@@ -4,16 +4,14 @@ import io.davit.cli.client.Credential;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.ControllerCall;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.common.SourceId;
 import io.davit.controller.server.startup.Version;
 import io.davit.proto.operator.v1.VersionRequest;
 import io.davit.proto.operator.v1.VersionResponse;
 import java.nio.file.Files;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -21,7 +19,7 @@ import picocli.CommandLine.Option;
         description = "Show the client, controller and agent versions.",
         footerHeading = "%nExamples:%n",
         footer = {"  davit version", "  davit version --client"})
-final class VersionCommand implements Callable<Integer> {
+final class VersionCommand extends OutputCommand {
 
     @Option(
             names = "--client",
@@ -30,11 +28,8 @@ final class VersionCommand implements Callable<Integer> {
                             + " davit --version.")
     private boolean clientOnly;
 
-    @Mixin private OutputOptions output = new OutputOptions();
-
     @Override
-    public Integer call() {
-        Output out = output.out();
+    protected int run(Output out) {
         String client = "davit " + SourceId.describe(Version.current(), SourceId.current());
         if (clientOnly || !Files.exists(Credential.usualFolder())) {
             out.show(

@@ -8,7 +8,7 @@ import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.CommandGroup;
 import io.davit.cli.common.ControllerCall;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.controller.server.api.ListLimits;
 import io.davit.proto.operator.v1.AuditEntry;
 import io.davit.proto.operator.v1.ListAuditRequest;
@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -48,7 +47,7 @@ public final class AuditCommand extends CommandGroup {
             description = "Show the most recent audit rows, oldest first.",
             footerHeading = "%nExamples:%n",
             footer = {"  davit audit tail", "  davit audit tail -n 200"})
-    static final class Tail implements Callable<Integer> {
+    static final class Tail extends OutputCommand {
 
         @Option(
                 names = {"-n", "--lines", "--limit"},
@@ -57,14 +56,11 @@ public final class AuditCommand extends CommandGroup {
                 defaultValue = "20")
         private int lines = 20;
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Override
-        public Integer call() {
+        protected int run(Output out) {
             var request = ListAuditRequest.newBuilder().setNewest(true).setLimit(lines).build();
             ListAuditResponse answer =
                     ControllerCall.controller(connection -> connection.audit().list(request));
-            Output out = output.out();
             out.show(
                     answer,
                     () ->
@@ -102,7 +98,7 @@ public final class AuditCommand extends CommandGroup {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit audit verify"})
-    static final class Verify implements Callable<Integer> {
+    static final class Verify extends OutputCommand {
 
         private static final Pattern CHECKPOINT = Pattern.compile("(\\d{1,15}):([0-9a-f]{64})");
 
@@ -115,14 +111,11 @@ public final class AuditCommand extends CommandGroup {
                 defaultValue = "")
         private String checkpoint = "";
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Override
-        public Integer call() {
+        protected int run(Output out) {
             VerifyAuditRequest request = request();
             VerifyAuditResponse answer =
                     ControllerCall.controller(connection -> connection.audit().verify(request));
-            Output out = output.out();
             out.show(
                     answer,
                     () ->

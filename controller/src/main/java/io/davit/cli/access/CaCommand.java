@@ -4,17 +4,15 @@ import io.davit.cli.client.Connection;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.ControllerCall;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.cli.common.Times;
 import io.davit.proto.operator.v1.AuthoritiesRequest;
 import io.davit.proto.operator.v1.AuthoritiesStatus;
 import io.davit.proto.operator.v1.FinishRotationRequest;
 import io.davit.proto.operator.v1.RootAuthority;
 import java.time.Instant;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Davit's own certificate authorities: without a subcommand, how they stand. */
@@ -28,19 +26,17 @@ import picocli.CommandLine.Option;
         subcommands = {CaCommand.Rotate.class, CaCommand.Back.class, CaCommand.Finish.class},
         footerHeading = "%nExamples:%n",
         footer = {"  davit ca", "  davit ca rotate"})
-public final class CaCommand implements Callable<Integer> {
+public final class CaCommand extends OutputCommand {
 
     private static final AuthoritiesRequest NOTHING = AuthoritiesRequest.getDefaultInstance();
 
-    @Mixin private OutputOptions output = new OutputOptions();
-
     @Override
-    public Integer call() {
-        return ask(output, connection -> connection.authorities().status(NOTHING));
+    protected int run(Output out) {
+        return ask(out, connection -> connection.authorities().status(NOTHING));
     }
 
-    private static int ask(OutputOptions output, Function<Connection, AuthoritiesStatus> question) {
-        Output out = output.out();
+    private static int ask(Output out, Function<Connection, AuthoritiesStatus> question) {
+
         AuthoritiesStatus answer = ControllerCall.controller(question);
         out.show(answer, () -> show(out, answer));
         return ExitCode.OK;
@@ -93,13 +89,11 @@ public final class CaCommand implements Callable<Integer> {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit ca rotate"})
-    static final class Rotate implements Callable<Integer> {
-
-        @Mixin private OutputOptions output = new OutputOptions();
+    static final class Rotate extends OutputCommand {
 
         @Override
-        public Integer call() {
-            return ask(output, connection -> connection.authorities().rotate(NOTHING));
+        protected int run(Output out) {
+            return ask(out, connection -> connection.authorities().rotate(NOTHING));
         }
     }
 
@@ -112,13 +106,11 @@ public final class CaCommand implements Callable<Integer> {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit ca back"})
-    static final class Back implements Callable<Integer> {
-
-        @Mixin private OutputOptions output = new OutputOptions();
+    static final class Back extends OutputCommand {
 
         @Override
-        public Integer call() {
-            return ask(output, connection -> connection.authorities().goBack(NOTHING));
+        protected int run(Output out) {
+            return ask(out, connection -> connection.authorities().goBack(NOTHING));
         }
     }
 
@@ -132,7 +124,7 @@ public final class CaCommand implements Callable<Integer> {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit ca finish", "  davit ca finish --yes"})
-    static final class Finish implements Callable<Integer> {
+    static final class Finish extends OutputCommand {
 
         @Option(
                 names = {"-y", "--yes", "--force"},
@@ -142,12 +134,10 @@ public final class CaCommand implements Callable<Integer> {
                             + " operators add.")
         private boolean yes;
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Override
-        public Integer call() {
+        protected int run(Output out) {
             var request = FinishRotationRequest.newBuilder().setCutOff(yes).build();
-            return ask(output, connection -> connection.authorities().finish(request));
+            return ask(out, connection -> connection.authorities().finish(request));
         }
     }
 }

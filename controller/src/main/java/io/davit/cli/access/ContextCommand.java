@@ -9,6 +9,7 @@ import io.davit.cli.client.Contexts.Selection;
 import io.davit.cli.client.Credential;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.Output;
+import io.davit.cli.common.OutputCommand;
 import io.davit.cli.common.OutputOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,15 +136,12 @@ public final class ContextCommand implements Callable<Integer> {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit context current", "  davit context current -o wide"})
-    static final class Current implements Callable<Integer> {
-
-        @Mixin private OutputOptions output = new OutputOptions();
+    static final class Current extends OutputCommand {
 
         @Override
-        public Integer call() {
+        protected int run(Output out) {
             Selection selection = Contexts.ofThisUser().select(Optional.empty());
             String name = name(selection);
-            Output out = output.out();
             out.show(
                     describe(name, selection.folder())
                             .putFields("selectedBy", Values.of(selection.source()))

@@ -5,7 +5,7 @@ import io.davit.cli.client.CliException;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.ControllerCall;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.cli.common.Times;
 import io.davit.common.Pem;
 import io.davit.proto.operator.v1.AddOperatorRequest;
@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,14 +39,13 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  davit operators", "  davit operators -o json"})
-public final class OperatorsCommand implements Callable<Integer> {
+public final class OperatorsCommand extends OutputCommand {
 
     @Mixin private AdminDoor door = new AdminDoor();
-    @Mixin private OutputOptions output = new OutputOptions();
 
     @Override
-    public Integer call() {
-        return list(door, output.out());
+    protected int run(Output out) {
+        return list(door, out);
     }
 
     @Command(
@@ -62,7 +60,7 @@ public final class OperatorsCommand implements Callable<Integer> {
                 "  davit operators add bob --access maintainer --request bob.request > bob.crt",
                 "  davit operators add eve --access viewer --cluster dev,test --request eve.request"
             })
-    static final class Add implements Callable<Integer> {
+    static final class Add extends OutputCommand {
 
         @Parameters(paramLabel = "NAME", description = "The operator's name.")
         private String name = "";
@@ -93,10 +91,8 @@ public final class OperatorsCommand implements Callable<Integer> {
                 description = "A file with the output of davit credential request.")
         private Path request = Path.of("");
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Override
-        public Integer call() {
+        protected int run(Output out) {
             var question =
                     AddOperatorRequest.newBuilder()
                             .setName(name)
@@ -104,7 +100,6 @@ public final class OperatorsCommand implements Callable<Integer> {
                             .addAllClusters(clusters)
                             .setCsr(ByteString.copyFrom(read(request)))
                             .build();
-            Output out = output.out();
             ControllerCall.controller(connection -> {
                 OperatorCertificate made = connection.operators().add(question);
                 out.show(
@@ -142,14 +137,13 @@ public final class OperatorsCommand implements Callable<Integer> {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit operators list"})
-    static final class ListOperators implements Callable<Integer> {
+    static final class ListOperators extends OutputCommand {
 
         @Mixin private AdminDoor door = new AdminDoor();
-        @Mixin private OutputOptions output = new OutputOptions();
 
         @Override
-        public Integer call() {
-            return list(door, output.out());
+        protected int run(Output out) {
+            return list(door, out);
         }
     }
 
@@ -199,17 +193,15 @@ public final class OperatorsCommand implements Callable<Integer> {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit operators remove ci"})
-    static final class Remove implements Callable<Integer> {
+    static final class Remove extends OutputCommand {
 
         @Parameters(paramLabel = "NAME", description = "The operator's name.")
         private String name = "";
 
         @Mixin private AdminDoor door = new AdminDoor();
-        @Mixin private OutputOptions output = new OutputOptions();
 
         @Override
-        public Integer call() {
-            Output out = output.out();
+        protected int run(Output out) {
             var request = RemoveOperatorRequest.newBuilder().setName(name).build();
             RemoveOperatorResponse answer =
                     door.ask(

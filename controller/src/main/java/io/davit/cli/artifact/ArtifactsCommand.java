@@ -4,7 +4,7 @@ import io.davit.cli.client.CliException;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.ControllerCall;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.cli.common.Times;
 import io.davit.proto.operator.v1.Artifact;
 import io.davit.proto.operator.v1.FetchArtifactsRequest;
@@ -18,10 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -41,13 +39,10 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  davit artifacts", "  davit artifacts fetch --k3s v1.34.1+k3s1"})
-public final class ArtifactsCommand implements Callable<Integer> {
-
-    @Mixin private OutputOptions output = new OutputOptions();
+public final class ArtifactsCommand extends OutputCommand {
 
     @Override
-    public Integer call() {
-        Output out = output.out();
+    protected int run(Output out) {
         ListArtifactsResponse answer =
                 ControllerCall.controller(connection ->
                         connection.artifacts().list(ListArtifactsRequest.getDefaultInstance()));
@@ -107,7 +102,7 @@ public final class ArtifactsCommand implements Callable<Integer> {
                 "  davit artifacts fetch --k3s v1.34.1+k3s1",
                 "  davit artifacts fetch --k3s v1.34.1+k3s1 --arch amd64,arm64"
             })
-    static final class Fetch implements Callable<Integer> {
+    static final class Fetch extends OutputCommand {
 
         @Option(
                 names = "--k3s",
@@ -133,10 +128,8 @@ public final class ArtifactsCommand implements Callable<Integer> {
                                 + " amd64 if there are none).")
         private List<String> archs = List.of();
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Override
-        public Integer call() {
+        protected int run(Output out) {
             var request =
                     FetchArtifactsRequest.newBuilder()
                             .setK3SVersion(k3s)
@@ -145,7 +138,6 @@ public final class ArtifactsCommand implements Callable<Integer> {
                             .build();
             FetchArtifactsResponse answer =
                     ControllerCall.controller(connection -> connection.artifacts().fetch(request));
-            Output out = output.out();
             out.show(
                     answer,
                     () ->
@@ -165,7 +157,7 @@ public final class ArtifactsCommand implements Callable<Integer> {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit artifacts remove --unused", "  davit artifacts remove 4f0e2a91"})
-    static final class Remove implements Callable<Integer> {
+    static final class Remove extends OutputCommand {
 
         @Parameters(
                 arity = "0..1",
@@ -176,10 +168,8 @@ public final class ArtifactsCommand implements Callable<Integer> {
         @Option(names = "--unused", description = "Remove all files that no cluster needs.")
         private boolean unused;
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Override
-        public Integer call() {
+        protected int run(Output out) {
             if (unused != sha256.isEmpty()) {
                 throw new CliException(
                         ExitCode.USAGE,
@@ -190,7 +180,6 @@ public final class ArtifactsCommand implements Callable<Integer> {
                     RemoveArtifactsRequest.newBuilder().setSha256(sha256).setUnused(unused).build();
             RemoveArtifactsResponse answer =
                     ControllerCall.controller(connection -> connection.artifacts().remove(request));
-            Output out = output.out();
             out.show(
                     answer,
                     () -> {

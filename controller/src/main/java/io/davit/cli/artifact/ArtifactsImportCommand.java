@@ -7,7 +7,7 @@ import io.davit.cli.client.ExitCode;
 import io.davit.cli.client.Refusals;
 import io.davit.cli.common.FileErrors;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.common.Digests;
 import io.davit.proto.operator.v1.BundleStart;
 import io.davit.proto.operator.v1.ImportBundleRequest;
@@ -18,9 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,7 +34,7 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = "  davit artifacts import davit-bundle-2026-11-29.tar")
-final class ArtifactsImportCommand implements Callable<Integer> {
+final class ArtifactsImportCommand extends OutputCommand {
 
     private static final int CHUNK = 256 << 10;
 
@@ -51,10 +49,8 @@ final class ArtifactsImportCommand implements Callable<Integer> {
                             + " ask for confirmation).")
     private String sha256 = "";
 
-    @Mixin private OutputOptions output = new OutputOptions();
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected int run(Output out) throws InterruptedException {
         if (!sha256.isEmpty() && !sha256.matches("[0-9a-f]{64}")) {
             throw new CliException(
                     ExitCode.USAGE,
@@ -77,7 +73,6 @@ final class ArtifactsImportCommand implements Callable<Integer> {
             try (Connection connection = Connection.usual()) {
                 answer = send(connection, actual);
             }
-            Output out = output.out();
             out.show(
                     answer,
                     () -> {

@@ -3,13 +3,11 @@ package io.davit.cli.artifact;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.ControllerCall;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.cli.view.VersionsText;
 import io.davit.proto.operator.v1.VersionsRequest;
 import io.davit.proto.operator.v1.VersionsResponse;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Which versions a cluster may have. */
 @Command(
@@ -22,16 +20,13 @@ import picocli.CommandLine.Mixin;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  davit versions", "  davit versions -o json"})
-public final class VersionsCommand implements Callable<Integer> {
-
-    @Mixin private OutputOptions output = new OutputOptions();
+public final class VersionsCommand extends OutputCommand {
 
     @Override
-    public Integer call() {
+    protected int run(Output out) {
         VersionsResponse answer =
                 ControllerCall.controller(connection ->
                         connection.releases().versions(VersionsRequest.getDefaultInstance()));
-        Output out = output.out();
         out.show(answer, () -> out.line(VersionsText.of(answer).stripTrailing()));
         return ExitCode.OK;
     }

@@ -7,14 +7,13 @@ import io.davit.cli.client.Connection;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.ControllerCall;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.proto.operator.v1.ClusterSummary;
 import io.davit.proto.operator.v1.ListClustersRequest;
 import io.davit.proto.operator.v1.ListClustersResponse;
 import io.davit.proto.operator.v1.RemoveClusterRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,13 +27,11 @@ import picocli.CommandLine.Parameters;
         subcommands = {ClustersCommand.ListClusters.class, ClustersCommand.Remove.class},
         footerHeading = "%nExamples:%n",
         footer = {"  davit clusters", "  davit clusters -o json"})
-public final class ClustersCommand implements Callable<Integer> {
-
-    @Mixin private OutputOptions output = new OutputOptions();
+public final class ClustersCommand extends OutputCommand {
 
     @Override
-    public Integer call() {
-        return list(output.out());
+    protected int run(Output out) {
+        return list(out);
     }
 
     private static int list(Output out) {
@@ -71,13 +68,11 @@ public final class ClustersCommand implements Callable<Integer> {
             description = "List all clusters.",
             footerHeading = "%nExamples:%n",
             footer = {"  davit clusters list"})
-    static final class ListClusters implements Callable<Integer> {
-
-        @Mixin private OutputOptions output = new OutputOptions();
+    static final class ListClusters extends OutputCommand {
 
         @Override
-        public Integer call() {
-            return list(output.out());
+        protected int run(Output out) {
+            return list(out);
         }
     }
 
@@ -93,7 +88,7 @@ public final class ClustersCommand implements Callable<Integer> {
                 "  davit clusters remove test --destroy-data",
                 "  davit clusters remove test --keep-data --yes-remove test"
             })
-    static final class Remove implements Callable<Integer> {
+    static final class Remove extends OutputCommand {
 
         @Parameters(paramLabel = "NAME", description = "The cluster's name.")
         private String name = "";
@@ -114,8 +109,6 @@ public final class ClustersCommand implements Callable<Integer> {
                         "Force-remove this offline host without waiting for it. Use this only if"
                                 + " the host will never return. Can be repeated.")
         private List<String> unreachable = new ArrayList<>();
-
-        @Mixin private OutputOptions output = new OutputOptions();
 
         @Mixin private StartOptions start = new StartOptions();
 
@@ -138,13 +131,13 @@ public final class ClustersCommand implements Callable<Integer> {
         }
 
         @Override
-        public Integer call() {
+        protected int run(Output out) {
             try (Connection connection = Connection.usual()) {
-                return remove(connection);
+                return remove(out, connection);
             }
         }
 
-        private int remove(Connection controller) {
+        private int remove(Output out, Connection controller) {
             if (!approved.isEmpty() && !approved.equals(name)) {
                 throw new CliException(
                         ExitCode.USAGE,
@@ -161,7 +154,7 @@ public final class ClustersCommand implements Callable<Integer> {
                             .build();
             return new ClusterChange(
                             controller,
-                            output.out(),
+                            out,
                             start,
                             !approved.isEmpty(),
                             name,

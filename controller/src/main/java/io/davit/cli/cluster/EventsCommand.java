@@ -4,7 +4,7 @@ import io.davit.cli.client.Connection;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.Deadline;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.cli.common.Times;
 import io.davit.controller.server.api.ListLimits;
 import io.davit.proto.operator.v1.Event;
@@ -14,9 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What happened, oldest first. */
@@ -34,7 +32,7 @@ import picocli.CommandLine.Option;
             "  davit events --cluster prod --since 7d",
             "  davit events --watch"
         })
-public final class EventsCommand implements Callable<Integer> {
+public final class EventsCommand extends OutputCommand {
 
     private static final Duration POLL = Duration.ofSeconds(2);
 
@@ -66,13 +64,10 @@ public final class EventsCommand implements Callable<Integer> {
             description = "With --watch, stop after this time, such as 10m (default: no limit).")
     private Optional<String> timeout = Optional.empty();
 
-    @Mixin private OutputOptions output = new OutputOptions();
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected int run(Output out) throws InterruptedException {
         Duration wanted = Times.parse(since);
         var deadline = new Deadline(timeout);
-        Output out = output.out();
         try (Connection controller = Connection.usual()) {
             EventsResponse answer = ask(controller, wanted);
             out.show(

@@ -5,11 +5,10 @@ import io.davit.cli.change.RemovalOptions;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.ControllerCall;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.cli.view.PlanText;
 import io.davit.proto.operator.v1.PlanRequest;
 import io.davit.proto.operator.v1.PlanResponse;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,7 +25,7 @@ import picocli.CommandLine.Option;
             "  davit plan -f cluster.yaml --verbose",
             "  davit plan -f cluster.yaml -o json | jq .plan.steps"
         })
-public final class PlanCommand implements Callable<Integer> {
+public final class PlanCommand extends OutputCommand {
 
     @Mixin private SpecOptions spec = new SpecOptions();
 
@@ -39,14 +38,12 @@ public final class PlanCommand implements Callable<Integer> {
             description = "Show every step with its reason and diff, and do not shorten tables.")
     private boolean verbose;
 
-    @Mixin private OutputOptions output = new OutputOptions();
-
     @Override
-    public Integer call() {
+    protected int run(Output out) {
         var request = request(spec, downtime, removal);
         return show(
                 ControllerCall.controller(connection -> connection.clusters().plan(request)),
-                output.out(),
+                out,
                 verbose);
     }
 

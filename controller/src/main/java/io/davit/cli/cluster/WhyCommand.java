@@ -3,13 +3,11 @@ package io.davit.cli.cluster;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.ControllerCall;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.cli.view.WhyText;
 import io.davit.proto.operator.v1.WhyRequest;
 import io.davit.proto.operator.v1.WhyResponse;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** What it waits for or lacks, what is behind it, what to do. */
@@ -21,7 +19,7 @@ import picocli.CommandLine.Parameters;
                         + " remedy.",
         footerHeading = "%nExamples:%n",
         footer = {"  davit why prod", "  davit why prod/worker-3", "  davit why 3f9a01c2"})
-public final class WhyCommand implements Callable<Integer> {
+public final class WhyCommand extends OutputCommand {
 
     @Parameters(
             paramLabel = "HOST|CLUSTER|OPERATION",
@@ -30,16 +28,13 @@ public final class WhyCommand implements Callable<Integer> {
                             + " an operation ID.")
     private String subject = "";
 
-    @Mixin private OutputOptions output = new OutputOptions();
-
     @Override
-    public Integer call() {
+    protected int run(Output out) {
         WhyResponse answer =
                 ControllerCall.controller(connection ->
                         connection
                                 .health()
                                 .why(WhyRequest.newBuilder().setSubject(subject).build()));
-        Output out = output.out();
         out.show(answer, () -> out.line(WhyText.of(answer).stripTrailing()));
         return ExitCode.OK;
     }

@@ -4,7 +4,7 @@ import io.davit.cli.client.CliException;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.ControllerCall;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.cli.common.Times;
 import io.davit.cli.view.PlanText;
 import io.davit.proto.operator.v1.AdoptedHost;
@@ -16,9 +16,7 @@ import java.io.Console;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -35,7 +33,7 @@ import picocli.CommandLine.Option;
             "  davit adopt --confirm",
             "  davit adopt --confirm --without web-3"
         })
-public final class AdoptCommand implements Callable<Integer> {
+public final class AdoptCommand extends OutputCommand {
 
     @Option(
             names = "--confirm",
@@ -56,11 +54,8 @@ public final class AdoptCommand implements Callable<Integer> {
             description = "Do not wait for these offline hosts.")
     private List<String> without = List.of();
 
-    @Mixin private OutputOptions output = new OutputOptions();
-
     @Override
-    public Integer call() {
-        Output out = output.out();
+    protected int run(Output out) {
         return confirm ? confirm(out) : list(out);
     }
 

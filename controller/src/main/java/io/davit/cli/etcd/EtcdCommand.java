@@ -7,7 +7,7 @@ import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.ConfigOptions;
 import io.davit.cli.common.ControllerCall;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.cli.common.PassphraseOptions;
 import io.davit.cli.common.Times;
 import io.davit.cli.view.PlanText;
@@ -200,7 +200,7 @@ public final class EtcdCommand {
                 "  davit etcd snapshot prod",
                 "  davit etcd snapshot prod --out /root/prod.snapshot --passphrase-file words"
             })
-    static final class Take implements Callable<Integer> {
+    static final class Take extends OutputCommand {
 
         @Parameters(paramLabel = "CLUSTER", description = "The cluster's name.")
         private String cluster = "";
@@ -215,12 +215,10 @@ public final class EtcdCommand {
 
         @Mixin private PassphraseOptions passphrase = new PassphraseOptions();
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Mixin private StartOptions start = new StartOptions();
 
         @Override
-        public Integer call() {
+        protected int run(Output out) {
             Optional<Path> target = Optional.ofNullable(file);
             var exporting = new Exporting(config.file(), passphrase);
             if (target.isPresent() && start.detaches()) {
@@ -230,7 +228,6 @@ public final class EtcdCommand {
                         "omit --detach, or export the snapshot later with davit etcd export");
             }
             target.ifPresent(exporting::check);
-            Output out = output.out();
             try (Connection controller = Connection.usual()) {
                 TakeSnapshotResponse answer =
                         controller.ask(c ->
@@ -297,7 +294,7 @@ public final class EtcdCommand {
             subcommands = {Remove.class},
             footerHeading = "%nExamples:%n",
             footer = {"  davit etcd snapshots", "  davit etcd snapshots prod -o json"})
-    static final class Snapshots implements Callable<Integer> {
+    static final class Snapshots extends OutputCommand {
 
         @Parameters(
                 arity = "0..1",
@@ -305,10 +302,8 @@ public final class EtcdCommand {
                 description = "List only the snapshots of this cluster.")
         private String cluster = "";
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Override
-        public Integer call() {
+        protected int run(Output out) {
             ListSnapshotsResponse answer =
                     ControllerCall.controller(connection ->
                             connection
@@ -317,7 +312,6 @@ public final class EtcdCommand {
                                             ListSnapshotsRequest.newBuilder()
                                                     .setCluster(cluster)
                                                     .build()));
-            Output out = output.out();
             out.show(
                     answer,
                     () -> {
@@ -336,15 +330,13 @@ public final class EtcdCommand {
             description = "Delete a snapshot permanently.",
             footerHeading = "%nExamples:%n",
             footer = "  davit etcd snapshots remove 20261123-160501-k7qm")
-    static final class Remove implements Callable<Integer> {
+    static final class Remove extends OutputCommand {
 
         @Parameters(paramLabel = "SNAPSHOT", description = "The snapshot's name.")
         private String name = "";
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Override
-        public Integer call() {
+        protected int run(Output out) {
             RemoveSnapshotResponse answer =
                     ControllerCall.controller(connection ->
                             connection
@@ -353,7 +345,6 @@ public final class EtcdCommand {
                                             RemoveSnapshotRequest.newBuilder()
                                                     .setName(name)
                                                     .build()));
-            Output out = output.out();
             out.show(
                     answer,
                     () ->

@@ -8,7 +8,7 @@ import io.davit.cli.client.Refusals;
 import io.davit.cli.common.ConfigOptions;
 import io.davit.cli.common.FileErrors;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.cli.common.PassphraseOptions;
 import io.davit.common.Secret;
 import io.davit.controller.backup.archive.ExportedSnapshot;
@@ -31,7 +31,6 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -54,7 +53,7 @@ import picocli.CommandLine.Parameters;
             "  davit etcd import s3://backup/davit/prod-20261123-160501-k7qm.snapshot",
             "  davit etcd import prod.snapshot --spec prod.yaml     # also extract the spec"
         })
-final class EtcdImportCommand implements Callable<Integer> {
+final class EtcdImportCommand extends OutputCommand {
 
     private static final int CHUNK = 256 << 10;
 
@@ -77,10 +76,8 @@ final class EtcdImportCommand implements Callable<Integer> {
 
     @Mixin private PassphraseOptions passphrase = new PassphraseOptions();
 
-    @Mixin private OutputOptions output = new OutputOptions();
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected int run(Output out) throws InterruptedException {
         if (spec.isPresent() && Files.exists(spec.get())) {
             throw new CliException(
                     ExitCode.USAGE, "cannot write " + spec.get() + ": the file already exists", "");
@@ -89,7 +86,6 @@ final class EtcdImportCommand implements Callable<Integer> {
         try (InputStream stored = open(settings);
                 Connection connection = Connection.local(settings.socket())) {
             ImportSnapshotResponse answer = send(connection, stored);
-            Output out = output.out();
             out.show(answer, () -> tell(answer, out));
             return ExitCode.OK;
         } catch (IOException e) {

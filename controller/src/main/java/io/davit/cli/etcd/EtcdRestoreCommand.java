@@ -7,13 +7,12 @@ import io.davit.cli.change.StartOptions;
 import io.davit.cli.client.Connection;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.proto.operator.v1.ChangeResponse;
 import io.davit.proto.operator.v1.Plan;
 import io.davit.proto.operator.v1.RestoreSnapshotRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Parameters;
             "  davit etcd restore 20261123-160501-k7qm",
             "  davit etcd restore 20261123-160501-k7qm --yes --replace e1 --replace e2=192.0.2.22"
         })
-final class EtcdRestoreCommand implements Callable<Integer> {
+final class EtcdRestoreCommand extends OutputCommand {
 
     @Parameters(
             paramLabel = "SNAPSHOT",
@@ -70,19 +69,17 @@ final class EtcdRestoreCommand implements Callable<Integer> {
     private boolean yes;
 
     @Mixin private DryRunOption dryRun = new DryRunOption();
-    @Mixin private OutputOptions output = new OutputOptions();
 
     @Mixin private StartOptions start = new StartOptions();
 
     @Override
-    public Integer call() {
+    protected int run(Output out) {
         try (Connection connection = Connection.usual()) {
-            return restore(connection);
+            return restore(out, connection);
         }
     }
 
-    private int restore(Connection controller) {
-        Output out = output.out();
+    private int restore(Output out, Connection controller) {
         var answer = ask(controller, "");
         if (answer.hasNeedsApproval()) {
             if (dryRun.isRequested()) {

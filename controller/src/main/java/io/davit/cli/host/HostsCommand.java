@@ -10,7 +10,7 @@ import io.davit.cli.client.Connection;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.ControllerCall;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.cli.common.Times;
 import io.davit.proto.operator.v1.EvictHostResponse;
 import io.davit.proto.operator.v1.Host;
@@ -78,18 +78,15 @@ public final class HostsCommand implements Callable<Integer> {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit hosts approve 3f9a01c2"})
-    static final class Approve implements Callable<Integer> {
+    static final class Approve extends OutputCommand {
 
         @Parameters(
                 paramLabel = "HOST",
                 description = "The host's ID, or a prefix of at least 6 characters.")
         private String host = "";
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Override
-        public Integer call() {
-            Output out = output.out();
+        protected int run(Output out) {
             HostReply answer =
                     ControllerCall.controller(connection ->
                             connection
@@ -122,7 +119,7 @@ public final class HostsCommand implements Callable<Integer> {
                 "  davit hosts remove web-1f0c22ab web-77ab0e19",
                 "  davit hosts remove web-1f0c22ab --unreachable web-1f0c22ab --yes"
             })
-    static final class Remove implements Callable<Integer> {
+    static final class Remove extends OutputCommand {
 
         @Parameters(
                 paramLabel = "HOST",
@@ -136,16 +133,14 @@ public final class HostsCommand implements Callable<Integer> {
 
         @Mixin private DowntimeOption downtime = new DowntimeOption();
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Mixin private StartOptions start = new StartOptions();
 
         @Override
-        public Integer call() {
+        protected int run(Output out) {
             boolean ids = hosts.stream().allMatch(host -> host.matches("[0-9a-f]+"));
             if (!ids) {
                 try (Connection connection = Connection.usual()) {
-                    return removeMembers(connection);
+                    return removeMembers(out, connection);
                 }
             }
             if (hosts.size() > 1) {
@@ -155,11 +150,10 @@ public final class HostsCommand implements Callable<Integer> {
                         "run the command once for each host: davit hosts remove "
                                 + hosts.getFirst());
             }
-            return removeHost(hosts.getFirst());
+            return removeHost(out, hosts.getFirst());
         }
 
-        private int removeHost(String host) {
-            Output out = output.out();
+        private int removeHost(Output out, String host) {
             HostReply answer =
                     ControllerCall.controller(connection ->
                             connection
@@ -176,7 +170,7 @@ public final class HostsCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
 
-        private int removeMembers(Connection controller) {
+        private int removeMembers(Output out, Connection controller) {
             var request =
                     RemoveHostsRequest.newBuilder()
                             .addAllHosts(hosts)
@@ -185,8 +179,7 @@ public final class HostsCommand implements Callable<Integer> {
                             .setEraseVolumes(removals.eraseVolumes())
                             .addAllUnreachable(removals.unreachable())
                             .build();
-            return new ClusterChange(
-                            controller, output.out(), start, removals.yes(), "yes", "--yes")
+            return new ClusterChange(controller, out, start, removals.yes(), "yes", "--yes")
                     .make((_, approved) ->
                             controller.ask(c ->
                                     c.clusters()
@@ -207,7 +200,7 @@ public final class HostsCommand implements Callable<Integer> {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit hosts readmit", "  davit hosts readmit --ttl 12h"})
-    static final class Readmit implements Callable<Integer> {
+    static final class Readmit extends OutputCommand {
 
         @Option(
                 names = {"--ttl", "--for"},
@@ -218,11 +211,8 @@ public final class HostsCommand implements Callable<Integer> {
                                 + " most 30d).")
         private String lasting = "";
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Override
-        public Integer call() {
-            Output out = output.out();
+        protected int run(Output out) {
             var request =
                     ReadmitHostsRequest.newBuilder()
                             .setLasting(Durations.fromMillis(Times.parse(lasting).toMillis()))
@@ -252,18 +242,15 @@ public final class HostsCommand implements Callable<Integer> {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit hosts evict 3f9a01c2"})
-    static final class Evict implements Callable<Integer> {
+    static final class Evict extends OutputCommand {
 
         @Parameters(
                 paramLabel = "HOST",
                 description = "The host's ID, an ID prefix, or CLUSTER/NAME.")
         private String host = "";
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Override
-        public Integer call() {
-            Output out = output.out();
+        protected int run(Output out) {
             var request = HostRequest.newBuilder().setHostId(host).build();
             EvictHostResponse answer =
                     ControllerCall.controller(connection -> connection.hosts().evict(request));

@@ -9,7 +9,7 @@ import io.davit.cli.client.CliException;
 import io.davit.cli.client.Connection;
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.proto.operator.v1.ChangeResponse;
 import io.davit.proto.operator.v1.Host;
 import io.davit.proto.operator.v1.ListHostsRequest;
@@ -17,7 +17,6 @@ import io.davit.proto.operator.v1.Plan;
 import io.davit.proto.operator.v1.RebootHostsRequest;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "  davit hosts reboot --needed small --yes",
             "  davit hosts reboot small/worker-1 small/worker-2"
         })
-final class HostsRebootCommand implements Callable<Integer> {
+final class HostsRebootCommand extends OutputCommand {
 
     @Parameters(
             paramLabel = "HOST",
@@ -70,11 +69,10 @@ final class HostsRebootCommand implements Callable<Integer> {
 
     @Mixin private DowntimeOption downtime = new DowntimeOption();
     @Mixin private DryRunOption dryRun = new DryRunOption();
-    @Mixin private OutputOptions output = new OutputOptions();
     @Mixin private StartOptions start = new StartOptions();
 
     @Override
-    public Integer call() {
+    protected int run(Output out) {
         if (names.isEmpty() && !needed) {
             throw new CliException(
                     ExitCode.USAGE,
@@ -82,12 +80,11 @@ final class HostsRebootCommand implements Callable<Integer> {
                     "specify the hosts, or use --needed for all hosts that need a reboot");
         }
         try (Connection connection = Connection.usual()) {
-            return reboot(connection);
+            return reboot(out, connection);
         }
     }
 
-    private int reboot(Connection controller) {
-        Output out = output.out();
+    private int reboot(Output out, Connection controller) {
         var request = request(controller);
         var answer = ask(controller, request, "");
         if (answer.hasNeedsApproval()) {

@@ -3,9 +3,9 @@ package io.davit.cli.host;
 import io.davit.cli.change.DowntimeOption;
 import io.davit.cli.change.StartOptions;
 import io.davit.cli.client.Connection;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.Output;
+import io.davit.cli.common.OutputCommand;
 import io.davit.cli.spec.SpecFile;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "  davit replace e2 -f cluster.yaml",
             "  davit replace worker-2 -f cluster.yaml --with 3f9a01c2 --yes"
         })
-public final class ReplaceCommand implements Callable<Integer> {
+public final class ReplaceCommand extends OutputCommand {
 
     @Parameters(paramLabel = "NAME", description = "The host's name in the spec.")
     private String name = "";
@@ -64,16 +64,14 @@ public final class ReplaceCommand implements Callable<Integer> {
 
     @Mixin private DowntimeOption downtime = new DowntimeOption();
 
-    @Mixin private OutputOptions output = new OutputOptions();
-
     @Mixin private StartOptions start = new StartOptions();
 
     @Override
-    public Integer call() {
+    protected int run(Output out) {
         try (Connection connection = Connection.usual()) {
             return new Replacement(
                             connection,
-                            output.out(),
+                            out,
                             start,
                             file,
                             yes,

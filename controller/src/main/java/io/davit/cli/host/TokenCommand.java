@@ -6,7 +6,7 @@ import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.CommandGroup;
 import io.davit.cli.common.ControllerCall;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.cli.common.Times;
 import io.davit.proto.operator.v1.CreateTokenRequest;
 import io.davit.proto.operator.v1.CreateTokenResponse;
@@ -18,9 +18,7 @@ import io.davit.proto.operator.v1.Token;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -52,7 +50,7 @@ public final class TokenCommand extends CommandGroup {
                 "  davit token create --pool prod/web --cidr 192.0.2.0/24 --max 50 > token",
                 "  davit token create --for prod/e2 > token"
             })
-    static final class Create implements Callable<Integer> {
+    static final class Create extends OutputCommand {
 
         @Option(
                 names = "--uses",
@@ -126,11 +124,8 @@ public final class TokenCommand extends CommandGroup {
                 description = "Accept the token only from this network, such as 192.0.2.0/24.")
         private String cidr = "";
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Override
-        public Integer call() {
-            Output out = output.out();
+        protected int run(Output out) {
             if (max < 0 || rate < 0) {
                 throw new CliException(
                         ExitCode.USAGE,
@@ -171,13 +166,10 @@ public final class TokenCommand extends CommandGroup {
             description = "List join tokens, without their secrets.",
             footerHeading = "%nExamples:%n",
             footer = {"  davit token list"})
-    static final class ListTokens implements Callable<Integer> {
-
-        @Mixin private OutputOptions output = new OutputOptions();
+    static final class ListTokens extends OutputCommand {
 
         @Override
-        public Integer call() {
-            Output out = output.out();
+        protected int run(Output out) {
             ListTokensResponse answer =
                     ControllerCall.controller(connection ->
                             connection.tokens().list(ListTokensRequest.getDefaultInstance()));
@@ -238,7 +230,7 @@ public final class TokenCommand extends CommandGroup {
             },
             footerHeading = "%nExamples:%n",
             footer = {"  davit token revoke abcdefghij"})
-    static final class Revoke implements Callable<Integer> {
+    static final class Revoke extends OutputCommand {
 
         @Parameters(
                 paramLabel = "ID",
@@ -247,11 +239,8 @@ public final class TokenCommand extends CommandGroup {
                                 + " \"dvt1.\", not the whole token.")
         private String id = "";
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Override
-        public Integer call() {
-            Output out = output.out();
+        protected int run(Output out) {
             RevokeTokenResponse answer =
                     ControllerCall.controller(connection ->
                             connection

@@ -7,7 +7,7 @@ import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.ControllerCall;
 import io.davit.cli.common.Invoker;
 import io.davit.cli.common.Output;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.OutputCommand;
 import io.davit.cli.common.Times;
 import io.davit.cli.kubeconfig.KubeconfigFile.Content;
 import io.davit.cli.kubeconfig.KubeconfigFile.LockedException;
@@ -30,10 +30,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -62,7 +60,7 @@ import picocli.CommandLine.Spec;
             "  davit kubeconfig prod --ttl 1d --merge ~/.kube/team",
             "  davit kubeconfig prod --user eve --group developers --ttl 12h --out eve.kubeconfig"
         })
-public final class KubeconfigCommand implements Callable<Integer> {
+public final class KubeconfigCommand extends OutputCommand {
 
     private static final Duration LONGEST_LIFE = Duration.ofDays(365);
     private static final Duration CHECK_DEADLINE = Duration.ofSeconds(5);
@@ -121,12 +119,10 @@ public final class KubeconfigCommand implements Callable<Integer> {
     @Option(names = "--no-check", description = "Do not test the kubeconfig.")
     private boolean unchecked;
 
-    @Mixin private OutputOptions output = new OutputOptions();
-
     @Spec private CommandSpec command = CommandSpec.create();
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected int run(Output out) throws InterruptedException {
         var lifetime = lifetime();
         if (file.isPresent() && merge.isPresent()) {
             throw new CliException(
@@ -134,7 +130,6 @@ public final class KubeconfigCommand implements Callable<Integer> {
                     "cannot combine --out (-f) with --merge",
                     "use --out to replace a file, or --merge to keep its other entries");
         }
-        Output out = output.out();
         KubeconfigResponse answer;
         if (file.isEmpty() && merge.isEmpty()) {
             answer = ask(lifetime);

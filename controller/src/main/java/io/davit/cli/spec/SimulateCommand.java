@@ -1,9 +1,9 @@
 package io.davit.cli.spec;
 
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.Output;
+import io.davit.cli.common.OutputCommand;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
             "  davit simulate -f cluster.yaml",
             "  davit simulate -f cluster.yaml --lose e1,s2"
         })
-public final class SimulateCommand implements Callable<Integer> {
+public final class SimulateCommand extends OutputCommand {
 
     @Mixin private SpecFile file = new SpecFile();
 
@@ -40,10 +40,8 @@ public final class SimulateCommand implements Callable<Integer> {
             description = "The hosts that fail at the same time, separated by commas.")
     private List<String> lost = new ArrayList<>();
 
-    @Mixin private OutputOptions output = new OutputOptions();
-
     @Override
-    public Integer call() {
-        return Simulation.run(file, lost, output.out());
+    protected int run(Output out) {
+        return Simulation.run(file, lost, out);
     }
 }

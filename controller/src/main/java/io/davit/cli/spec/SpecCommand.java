@@ -1,7 +1,8 @@
 package io.davit.cli.spec;
 
 import io.davit.cli.client.ExitCode;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.Output;
+import io.davit.cli.common.OutputCommand;
 import io.davit.common.Resources;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
@@ -135,15 +136,13 @@ public final class SpecCommand {
                 "  davit spec validate -f cluster.yaml",
                 "  davit spec validate -f cluster.yaml -o json | jq -r '.problems[].message'"
             })
-    static final class Validate implements Callable<Integer> {
+    static final class Validate extends OutputCommand {
 
         @Mixin private SpecFile file = new SpecFile();
 
-        @Mixin private OutputOptions output = new OutputOptions();
-
         @Override
-        public Integer call() {
-            return SpecCheck.run(file, output.out());
+        protected int run(Output out) {
+            return SpecCheck.run(file, out);
         }
     }
 }

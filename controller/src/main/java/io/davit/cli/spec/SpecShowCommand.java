@@ -2,12 +2,11 @@ package io.davit.cli.spec;
 
 import io.davit.cli.client.ExitCode;
 import io.davit.cli.common.ControllerCall;
-import io.davit.cli.common.OutputOptions;
+import io.davit.cli.common.Output;
+import io.davit.cli.common.OutputCommand;
 import io.davit.proto.operator.v1.GetSpecRequest;
 import io.davit.proto.operator.v1.GetSpecResponse;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -22,7 +21,7 @@ import picocli.CommandLine.Spec;
         },
         footerHeading = "%nExamples:%n",
         footer = {"  davit spec show prod > cluster.yaml"})
-final class SpecShowCommand implements Callable<Integer> {
+final class SpecShowCommand extends OutputCommand {
 
     @Parameters(
             arity = "0..1",
@@ -30,17 +29,15 @@ final class SpecShowCommand implements Callable<Integer> {
             description = "The cluster; optional if there is only one.")
     private String cluster = "";
 
-    @Mixin private OutputOptions output = new OutputOptions();
-
     @Spec private CommandSpec command = CommandSpec.create();
 
     @Override
-    public Integer call() {
+    protected int run(Output out) {
         var request = GetSpecRequest.newBuilder().setCluster(cluster).build();
         GetSpecResponse answer =
                 ControllerCall.controller(connection -> connection.clusters().getSpec(request));
         // The text is printed unchanged: the spec reader refuses control characters.
-        output.out().show(answer, () -> command.commandLine().getOut().print(answer.getSpecYaml()));
+        out.show(answer, () -> command.commandLine().getOut().print(answer.getSpecYaml()));
         return ExitCode.OK;
     }
 }
