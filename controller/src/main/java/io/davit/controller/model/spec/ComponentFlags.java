@@ -132,6 +132,6 @@ final class ComponentFlags {
     }
 
     private void add(Found<?> at, String message, String remedy) {
-        problems.add(at.place(), at.path(), CODE, message, remedy);
+        problems.add(at, CODE, message, remedy);
     }
 }

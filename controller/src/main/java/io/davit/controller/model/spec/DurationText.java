@@ -70,17 +70,11 @@ public final class DurationText {
         String shown = "\"" + Names.printable(field.value()) + "\"";
         Optional<Duration> length = parse(field.value());
         if (length.isEmpty()) {
-            problems.add(
-                    field.place(),
-                    field.path(),
-                    code,
-                    "invalid duration " + shown,
-                    "write " + EXPECTED);
+            problems.add(field, code, "invalid duration " + shown, "write " + EXPECTED);
         } else if (length.get().compareTo(parse(shortest).orElseThrow()) < 0
                 || length.get().compareTo(parse(longest).orElseThrow()) > 0) {
             problems.add(
-                    field.place(),
-                    field.path(),
+                    field,
                     code,
                     "duration " + shown + " is out of range",
                     "write a duration from %s to %s".formatted(shortest, longest));

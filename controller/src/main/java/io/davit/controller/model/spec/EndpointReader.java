@@ -47,16 +47,14 @@ final class EndpointReader {
             var name = new Found<>(canonical, written.place(), written.path());
             if (!Names.isDnsName(name.value()) || Cidr.isIpv4(name.value())) {
                 problems.add(
-                        name.place(),
-                        name.path(),
+                        name,
                         "endpoint-name",
                         "\"" + Names.printable(name.value()) + "\" is not a DNS name",
                         "write a name such as api.example.test, without scheme or port; for an"
                                 + " address, write endpoint: {virtualIp: ADDRESS}");
             } else if (names.contains(name.value())) {
                 problems.add(
-                        name.place(),
-                        name.path(),
+                        name,
                         "duplicate-name",
                         "endpoint name \"" + name.value() + "\" is given twice",
                         "keep one of them");
@@ -69,20 +67,14 @@ final class EndpointReader {
 
     private boolean usable(Found<String> address) {
         if (address.value().contains(":")) {
-            SpecReader.notYet(
-                    address.place(),
-                    address.path(),
-                    "IPv6 virtual IPs",
-                    "write an IPv4 address",
-                    problems);
+            problems.unsupported(address, "IPv6 virtual IPs", "write an IPv4 address");
             return false;
         }
         if (Cidr.isHostAddress(address.value())) {
             return true;
         }
         problems.add(
-                address.place(),
-                address.path(),
+                address,
                 "virtual-ip",
                 "\"" + Names.printable(address.value()) + "\" is not an IPv4 address of a host",
                 "write an unused address in the load balancers' subnet, such as 198.18.0.100");

@@ -79,6 +79,6 @@ final class EtcdSettings {
     }
 
     private void add(Found<Long> found, String message, String remedy) {
-        problems.add(found.place(), found.path(), "etcd-setting", message, remedy);
+        problems.add(found, "etcd-setting", message, remedy);
     }
 }

@@ -39,8 +39,7 @@ final class FilesOnNodes {
                 && !K3S_OWN.matcher(path).matches()
                 && !WRITTEN.matcher(flag).matches()) {
             problems.add(
-                    at.place(),
-                    at.path(),
+                    at,
                     "file-in-the-way",
                     path + " is in a directory that must be empty when K3s is installed",
                     "put the file on the nodes as " + PLACE + path.substring(name));

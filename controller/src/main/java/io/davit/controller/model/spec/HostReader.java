@@ -78,8 +78,7 @@ final class HostReader {
     private boolean validName(Found<String> name) {
         if (!Names.isLabel(name.value())) {
             problems.add(
-                    name.place(),
-                    name.path(),
+                    name,
                     "name-grammar",
                     "host name \"" + Names.printable(name.value()) + "\" is not an RFC 1123 label",
                     name.value().contains(".")
@@ -94,18 +93,13 @@ final class HostReader {
 
     private boolean validAddress(Found<String> address) {
         if (address.value().contains(":")) {
-            SpecReader.notYet(
-                    address.place(),
-                    address.path(),
-                    "hosts with IPv6 addresses",
-                    "write the host's IPv4 address",
-                    problems);
+            problems.unsupported(
+                    address, "hosts with IPv6 addresses", "write the host's IPv4 address");
             return false;
         }
         if (!Cidr.isHostAddress(address.value())) {
             problems.add(
-                    address.place(),
-                    address.path(),
+                    address,
                     "address",
                     "\"" + Names.printable(address.value()) + "\" is not an IPv4 address of a host",
                     "write the address that its agent connects from, which davit hosts shows; DNS"
@@ -119,8 +113,7 @@ final class HostReader {
         var first = seen.putIfAbsent(value.value(), value.place());
         if (first != null) {
             problems.add(
-                    value.place(),
-                    value.path(),
+                    value,
                     code,
                     what + " " + value.value() + " is already used in line " + first.line(),
                     "use a different value for each host");
@@ -136,8 +129,7 @@ final class HostReader {
             if (role.isEmpty()) {
                 var known = Arrays.stream(Role.values()).map(Role::text).toList();
                 problems.add(
-                        text.place(),
-                        text.path(),
+                        text,
                         "unknown-role",
                         "unknown role \"%s\"%s"
                                 .formatted(
@@ -146,8 +138,7 @@ final class HostReader {
                         "one of " + String.join(", ", known));
             } else if (!roles.add(role.get())) {
                 problems.add(
-                        text.place(),
-                        text.path(),
+                        text,
                         "duplicate-role",
                         "role " + role.get() + " is given twice",
                         "keep one of them");

@@ -195,6 +195,6 @@ final class K3sValues {
     }
 
     private void add(Found<?> at, String message, String remedy) {
-        problems.add(at.place(), at.path(), "k3s-value", message, remedy);
+        problems.add(at, "k3s-value", message, remedy);
     }
 }

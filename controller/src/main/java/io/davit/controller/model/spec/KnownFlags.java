@@ -104,6 +104,6 @@ final class KnownFlags {
     }
 
     private void add(Found<?> at, String message, String remedy) {
-        problems.add(at.place(), at.path(), ComponentFlags.CODE, message, remedy);
+        problems.add(at, ComponentFlags.CODE, message, remedy);
     }
 }

@@ -33,16 +33,14 @@ final class LabelsAndTaintsReader {
         found.forEach((key, value) -> {
             if (LabelsAndTaints.isKubernetesOwn(key)) {
                 problems.add(
-                        value.place(),
-                        value.path(),
+                        value,
                         "reserved-label",
                         "label \"%s\" is reserved by Kubernetes: the kubelet either sets it itself or refuses to start with it"
                                 .formatted(Names.printable(key)),
                         "set it with kubectl after the node has joined");
             } else if (!isKey(key) || !LABEL_VALUE.matcher(value.value()).matches()) {
                 problems.add(
-                        value.place(),
-                        value.path(),
+                        value,
                         "label",
                         "\"%s\" is not a valid Kubernetes label"
                                 .formatted(Names.printable(key + "=" + value.value())),
@@ -116,6 +114,6 @@ final class LabelsAndTaintsReader {
     }
 
     private void add(Found<String> text, String message, String remedy) {
-        problems.add(text.place(), text.path(), "taint", message, remedy);
+        problems.add(text, "taint", message, remedy);
     }
 }

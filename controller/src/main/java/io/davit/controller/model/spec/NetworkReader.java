@@ -35,8 +35,7 @@ final class NetworkReader {
         String flannelBackend = oneOf(backend, BACKENDS).orElse(DEFAULT.flannelBackend());
         if (cni.equals("none") && backend.isPresent()) {
             problems.add(
-                    backend.get().place(),
-                    backend.get().path(),
+                    backend.get(),
                     "wrong-value",
                     "flannelBackend is given, but cni is none",
                     "remove flannelBackend, or write \"cni: flannel\"");
@@ -56,8 +55,7 @@ final class NetworkReader {
                 return Optional.of(text.value());
             }
             problems.add(
-                    text.place(),
-                    text.path(),
+                    text,
                     "wrong-value",
                     "unknown value \"%s\"%s"
                             .formatted(
@@ -78,28 +76,17 @@ final class NetworkReader {
         var cidrs = new ArrayList<String>();
         for (Found<String> text : found) {
             if (text.value().contains(":")) {
-                SpecReader.notYet(
-                        text.place(),
-                        text.path(),
-                        "IPv6 networks",
-                        "write an IPv4 range",
-                        problems);
+                problems.unsupported(text, "IPv6 networks", "write an IPv4 range");
                 continue;
             }
             if (!cidrs.isEmpty()) {
-                SpecReader.notYet(
-                        text.place(),
-                        text.path(),
-                        "more than one range",
-                        "keep one of them",
-                        problems);
+                problems.unsupported(text, "more than one range", "keep one of them");
                 continue;
             }
             var range = Cidr.parse(text.value()).filter(c -> !c.hasHostBits());
             if (range.filter(c -> c.prefix() >= largest && c.prefix() <= 28).isEmpty()) {
                 problems.add(
-                        text.place(),
-                        text.path(),
+                        text,
                         "cidr",
                         "\"%s\" is %s"
                                 .formatted(

@@ -40,8 +40,7 @@ final class Passthrough {
                     var instead = OwnedKeys.instead(key);
                     if (instead.isPresent()) {
                         problems.add(
-                                found.place(),
-                                found.path(),
+                                found,
                                 "owned-key",
                                 "K3s key \"%s\" is set by Davit itself"
                                         .formatted(Names.printable(key)),
@@ -84,8 +83,7 @@ final class Passthrough {
         boolean elsewhere =
                 keys.has(version.toString(), kind == Kind.SERVER ? Kind.AGENT : Kind.SERVER, key);
         problems.add(
-                found.place(),
-                found.path(),
+                found,
                 "unknown-k3s-key",
                 "K3s %s has no key \"%s\" for its %s%s"
                         .formatted(

@@ -91,6 +91,6 @@ final class PoolReader {
     }
 
     private void add(Found<?> found, String code, String message, String remedy) {
-        problems.add(found.place(), found.path(), code, message, remedy);
+        problems.add(found, code, message, remedy);
     }
 }

@@ -1,5 +1,6 @@
 package io.davit.controller.model.spec;
 
+import io.davit.controller.model.spec.FieldReader.Found;
 import io.davit.controller.model.spec.YamlTree.Place;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,6 +40,16 @@ final class ProblemList {
                             "more than " + MAX_PROBLEMS + " problems; the rest are not listed",
                             "fix these first"));
         }
+    }
+
+    /** Adds a problem with a value, at the place of that value. */
+    void add(Found<?> value, String code, String message, String remedy) {
+        add(value.place(), value.path(), code, message, remedy);
+    }
+
+    /** Adds the problem that a value asks for a feature that Davit does not have. */
+    void unsupported(Found<?> value, String feature, String remedy) {
+        add(value, "not-yet", "Davit does not support " + feature, remedy);
     }
 
     /** Notes that a field is missing only because its key is misspelled, which is reported. */

@@ -96,15 +96,13 @@ final class RegistriesReader {
             url += endpoint.value();
             if (!URL.matcher(url).matches()) {
                 problems.add(
-                        endpoint.place(),
-                        endpoint.path(),
+                        endpoint,
                         "registry-url",
                         "\"" + Names.printable(endpoint.value()) + "\" is not a valid registry URL",
                         "write it like https://mirror.example.test:5000, without user or password");
             } else if (endpoints.contains(url)) {
                 problems.add(
-                        endpoint.place(),
-                        endpoint.path(),
+                        endpoint,
                         "registry-url",
                         url
                                 + " is given twice, so containerd would ignore all endpoints of"
@@ -205,8 +203,7 @@ final class RegistriesReader {
                         && !List.of(file.value().split("/")).contains("..");
         if (!good) {
             problems.add(
-                    file.place(),
-                    file.path(),
+                    file,
                     "path",
                     "\""
                             + Names.printable(file.value())

@@ -36,8 +36,7 @@ final class SnapshotReader {
         boolean good = found.value() >= 1 && found.value() <= MOST;
         if (!good) {
             problems.add(
-                    found.place(),
-                    found.path(),
+                    found,
                     "snapshot-number",
                     "the number of snapshots to keep (%d) is out of range".formatted(found.value()),
                     "write a number from 1 to " + MOST);

@@ -163,8 +163,7 @@ public final class SpecReader {
                 .filter(found -> !found.value().equals(wanted))
                 .ifPresent(found ->
                         problems.add(
-                                found.place(),
-                                found.path(),
+                                found,
                                 "wrong-value",
                                 "unsupported value \"" + Names.printable(found.value()) + "\"",
                                 "write \"" + key + ": " + wanted + "\""));
@@ -181,8 +180,7 @@ public final class SpecReader {
                 return Optional.of(found.value());
             }
             problems.add(
-                    found.place(),
-                    found.path(),
+                    found,
                     "name-grammar",
                     "cluster name \""
                             + Names.printable(found.value())
@@ -201,8 +199,7 @@ public final class SpecReader {
                             boolean good = found.value() >= 1 && found.value() <= 65_535;
                             if (!good) {
                                 problems.add(
-                                        found.place(),
-                                        found.path(),
+                                        found,
                                         "port",
                                         found.value() + " is not a port",
                                         "write a number from 1 to 65535");
@@ -210,9 +207,5 @@ public final class SpecReader {
                             return good;
                         })
                 .map(found -> found.value().intValue());
-    }
-
-    static void notYet(Place place, String path, String what, String remedy, ProblemList problems) {
-        problems.add(place, path, "not-yet", "Davit does not support " + what, remedy);
     }
 }

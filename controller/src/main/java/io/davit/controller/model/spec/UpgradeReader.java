@@ -62,8 +62,7 @@ final class UpgradeReader {
         boolean good = found.value() >= 1 && found.value() <= UpgradeSettings.MOST_TOGETHER;
         if (!good) {
             problems.add(
-                    found.place(),
-                    found.path(),
+                    found,
                     "upgrade-batch",
                     "a batch size of %d workers is out of range".formatted(found.value()),
                     "write a number from 1 to " + UpgradeSettings.MOST_TOGETHER);
@@ -194,8 +193,7 @@ final class UpgradeReader {
             var check = section.section(item).flatMap(this::check);
             if (check.isPresent() && checks.put(check.get().toString(), check.get()) != null) {
                 problems.add(
-                        item.place(),
-                        item.path(),
+                        item,
                         "upgrade-check",
                         check.get() + " is checked twice",
                         "remove one of them");
@@ -260,8 +258,7 @@ final class UpgradeReader {
     /** Reports the value, and returns empty. */
     private <T> Optional<T> invalid(Found<String> found, String code, String what, String remedy) {
         problems.add(
-                found.place(),
-                found.path(),
+                found,
                 code,
                 "\"%s\" is not a %s".formatted(Names.printable(found.value()), what),
                 remedy);

@@ -126,8 +126,7 @@ final class VersionReader {
         switch (defaults.publication(cluster, version)) {
             case NotPublished not ->
                     problems.add(
-                            found.place(),
-                            found.path(),
+                            found,
                             "unknown-k3s-version",
                             "K3s " + version + " is not published in " + not.place(),
                             not.nearest().isEmpty()
@@ -220,7 +219,7 @@ final class VersionReader {
 
     private static void add(
             Found<?> at, String code, String message, String remedy, ProblemList problems) {
-        problems.add(at.place(), at.path(), code, message, remedy);
+        problems.add(at, code, message, remedy);
     }
 
     /** Something stands there that is no section, or no version: a problem already. */
