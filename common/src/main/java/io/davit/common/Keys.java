@@ -10,6 +10,7 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
+import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.X509EncodedKeySpec;
@@ -66,6 +67,16 @@ public final class Keys {
     /** Whether this is an EC key on P-256. */
     public static boolean isP256(PublicKey key) {
         return key instanceof ECPublicKey ec && ec.getParams().toString().contains("secp256r1");
+    }
+
+    /** Returns whether the issuer's key signed the certificate. */
+    public static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
+        try {
+            certificate.verify(issuer.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
     }
 
     /**

@@ -53,11 +53,6 @@ public final class PlanText {
         return PlanImpact.of(plan);
     }
 
-    /** Returns the notices with complete tables. */
-    public static String notices(Plan plan) {
-        return notices(plan, true);
-    }
-
     /** Returns what a user must see even if the approval was given on the command line. */
     public static String notices(Plan plan, boolean verbose) {
         var tables = new PlanTables(plan, verbose);

@@ -1,12 +1,14 @@
 package io.davit.agent.doctor;
 
 import io.davit.agent.link.Address;
+import io.davit.common.RejectingTrustManager;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
@@ -25,8 +27,8 @@ public final class TlsProbe implements ControllerProbe {
 
     @Override
     public Seen at(Address listener) throws IOException {
-        var shown = new AtomicReference<X509Certificate>();
-        try (SSLSocket socket = socket(new Noting(shown))) {
+        var noting = new Noting();
+        try (SSLSocket socket = socket(noting)) {
             socket.connect(
                     new InetSocketAddress(listener.host(), listener.port()),
                     (int) DEADLINE.toMillis());
@@ -39,11 +41,11 @@ public final class TlsProbe implements ControllerProbe {
         } catch (ConnectException e) {
             throw new IOException(String.valueOf(e.getMessage()), e);
         } catch (SSLException e) {
-            if (shown.get() == null) {
+            if (noting.shown.get() == null) {
                 throw new IOException("the TLS handshake failed: " + e.getMessage(), e);
             }
         }
-        X509Certificate certificate = shown.get();
+        X509Certificate certificate = noting.shown.get();
         if (certificate == null) {
             throw new IOException("the server sent no certificate");
         }
@@ -62,25 +64,15 @@ public final class TlsProbe implements ControllerProbe {
     }
 
     /** Notes what was shown, and believes nothing: the handshake goes no further. */
-    private record Noting(AtomicReference<X509Certificate> shown) implements X509TrustManager {
+    private static final class Noting extends RejectingTrustManager {
+
+        private final AtomicReference<X509Certificate> shown = new AtomicReference<>();
 
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType)
-                throws java.security.cert.CertificateException {
+                throws CertificateException {
             shown.set(chain[0]);
-            throw new java.security.cert.CertificateException(
-                    "the probe only reads the certificate");
-        }
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String authType)
-                throws java.security.cert.CertificateException {
-            throw new java.security.cert.CertificateException("the probe accepts no connections");
-        }
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return new X509Certificate[0];
+            throw new CertificateException("the probe only reads the certificate");
         }
     }
 }

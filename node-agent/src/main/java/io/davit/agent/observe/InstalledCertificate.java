@@ -61,7 +61,7 @@ public final class InstalledCertificate {
             state.setSha256(Digests.sha256Hex(leaf.getEncoded()));
             state.setNotAfterMs(leaf.getNotAfter().getTime());
             state.setCommonName(commonName(leaf));
-            if (chain.size() > 1 && signed(leaf, chain.get(1))) {
+            if (chain.size() > 1 && Keys.isSignedBy(leaf, chain.get(1))) {
                 state.setIssuerSha256(Digests.sha256Hex(chain.get(1).getEncoded()));
             }
             addNames(leaf, state);
@@ -123,15 +123,6 @@ public final class InstalledCertificate {
             return "";
         }
         return "";
-    }
-
-    private static boolean signed(X509Certificate leaf, X509Certificate issuer) {
-        try {
-            leaf.verify(issuer.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
     }
 
     private static boolean keyMatches(CertificateSlot slot, X509Certificate leaf, ReadOnlyHost host)

@@ -23,11 +23,6 @@ final class BundledReleases implements Source {
     }
 
     @Override
-    public boolean tellsAll() {
-        return false;
-    }
-
-    @Override
     public boolean near() {
         return true;
     }

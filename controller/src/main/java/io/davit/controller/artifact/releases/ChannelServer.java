@@ -33,11 +33,6 @@ final class ChannelServer implements Source {
     }
 
     @Override
-    public boolean tellsAll() {
-        return false;
-    }
-
-    @Override
     public KnownReleases ask() throws IOException, InterruptedException {
         try {
             return answers.channels(web.get(place).text());

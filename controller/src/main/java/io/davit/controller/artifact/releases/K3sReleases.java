@@ -49,11 +49,7 @@ public final class K3sReleases {
      *
      * @param clock for the age of answers
      */
-    K3sReleases(List<RememberedSource> sources, Clock clock) {
-        this(sources, Optional.empty(), Optional.empty(), clock);
-    }
-
-    private K3sReleases(
+    K3sReleases(
             List<RememberedSource> sources,
             Optional<RememberedSource> bundles,
             Optional<ChecksumLookup> lookup,

@@ -53,11 +53,6 @@ final class ReleaseList implements Source {
     }
 
     @Override
-    public boolean tellsAll() {
-        return false;
-    }
-
-    @Override
     public KnownReleases ask() throws IOException, InterruptedException {
         var found = KnownReleases.NONE;
         var seen = new HashSet<URI>();

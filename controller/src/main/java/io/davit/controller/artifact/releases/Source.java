@@ -16,7 +16,9 @@ interface Source {
      * Whether a version that a whole answer does not have is not published. A channel server knows
      * the newest ones only.
      */
-    boolean tellsAll();
+    default boolean tellsAll() {
+        return false;
+    }
 
     /** Whether asking is so cheap that no answer needs to be kept: a directory of this machine. */
     default boolean near() {

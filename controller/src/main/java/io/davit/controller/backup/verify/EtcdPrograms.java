@@ -20,11 +20,6 @@ public interface EtcdPrograms {
      */
     Path archive(Snapshot snapshot) throws IOException, InterruptedException;
 
-    /** This machine's architecture, as etcd's releases call it. */
-    static String arch() {
-        return System.getProperty("os.arch", "").equals("aarch64") ? "arm64" : "amd64";
-    }
-
     /** Unpacks the programs of an archive. */
     static void unpack(Path archive, Path folder) throws IOException {
         try (var tar = TarReader.gzip(archive, 10_000, 2048L << 20)) {

@@ -1,5 +1,6 @@
 package io.davit.controller.backup.verify;
 
+import io.davit.common.HostNeeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -69,7 +70,7 @@ final class RestoredEtcd implements AutoCloseable {
                         Map.of(
                                 "ETCDCTL_API", "3",
                                 "GOMAXPROCS", "1",
-                                "ETCD_UNSUPPORTED_ARCH", EtcdPrograms.arch()));
+                                "ETCD_UNSUPPORTED_ARCH", HostNeeds.arch()));
         String reader = Files.exists(folder.resolve("etcdutl")) ? "etcdutl" : "etcdctl";
         programs.run(deadline, arguments(List.of(reader, "snapshot", "restore", SNAPSHOT, DATA)));
         var server =

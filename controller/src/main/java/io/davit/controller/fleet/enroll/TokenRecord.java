@@ -41,22 +41,14 @@ public record TokenRecord(
     }
 
     TokenRecord used() {
-        return new TokenRecord(
-                id,
-                secretSha256,
-                roles,
-                cluster,
-                cidr,
-                autoApprove,
-                createdBy,
-                createdAt,
-                expiresAt,
-                uses + 1,
-                maxUses,
-                revokedAt);
+        return with(uses + 1, revokedAt);
     }
 
     public TokenRecord revoked(Instant at) {
+        return with(uses, Optional.of(revokedAt.orElse(at)));
+    }
+
+    private TokenRecord with(int used, Optional<Instant> revoked) {
         return new TokenRecord(
                 id,
                 secretSha256,
@@ -67,8 +59,8 @@ public record TokenRecord(
                 createdBy,
                 createdAt,
                 expiresAt,
-                uses,
+                used,
                 maxUses,
-                Optional.of(revokedAt.orElse(at)));
+                revoked);
     }
 }

@@ -9,7 +9,6 @@ import io.davit.controller.security.pki.CertificateTemplate.Usage;
 import io.davit.controller.state.store.Reads;
 import io.davit.controller.state.store.SealedSecrets;
 import io.davit.controller.state.store.Transaction;
-import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
@@ -194,7 +193,7 @@ public final class ControllerPki {
     /** Whether this was given to this host once; it may have ended. */
     public boolean isOfHost(X509Certificate certificate, HostId host) {
         return Identities.onlyUri(certificate).equals(Optional.of(Identities.ofHost(host)))
-                && agentIssuers().stream().anyMatch(issuer -> isBy(certificate, issuer));
+                && agentIssuers().stream().anyMatch(issuer -> Keys.isSignedBy(certificate, issuer));
     }
 
     /** Whether the older of two hierarchies has signed it, while a rotation is under way. */
@@ -203,17 +202,8 @@ public final class ControllerPki {
         return counts.beside()
                 .map(Beside::hierarchy)
                 .map(other -> counts.generations().signsNewest() ? other : counts.signing())
-                .filter(older -> isBy(certificate, older.agents().certificate()))
+                .filter(older -> Keys.isSignedBy(certificate, older.agents().certificate()))
                 .isPresent();
-    }
-
-    private static boolean isBy(X509Certificate certificate, X509Certificate issuer) {
-        try {
-            certificate.verify(issuer.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
     }
 
     /** A certificate for an operator's key. */

@@ -1,11 +1,11 @@
 package io.davit.controller.server.startup;
 
+import io.davit.common.HostNeeds;
 import io.davit.controller.backup.archive.SnapshotExport;
 import io.davit.controller.backup.offsite.BucketPlace;
 import io.davit.controller.backup.offsite.DirectoryPlace;
 import io.davit.controller.backup.offsite.Place;
 import io.davit.controller.backup.offsite.SnapshotCopies;
-import io.davit.controller.backup.verify.EtcdPrograms;
 import io.davit.controller.backup.verify.TrialRestores;
 import io.davit.controller.cluster.accepted.AcceptedClusters;
 import io.davit.controller.cluster.credentials.Escrow;
@@ -98,7 +98,7 @@ final class SnapshotUpkeep {
         if (etcd.isEmpty() || k3s.isEmpty()) {
             throw new IOException("the snapshot has an unknown etcd version: " + version);
         }
-        Set<String> arch = Set.of(EtcdPrograms.arch());
+        Set<String> arch = Set.of(HostNeeds.arch());
         var known = find(base.releases().known(k3s.get(), etcd.get(), arch), version);
         var file =
                 known.isPresent()
@@ -107,7 +107,7 @@ final class SnapshotUpkeep {
         if (file.isEmpty()) {
             throw new IOException(
                     "etcd %s for %s is not available; add it with `davit artifacts import`"
-                            .formatted(version, EtcdPrograms.arch()));
+                            .formatted(version, HostNeeds.arch()));
         }
         try {
             base.artifacts().stage(file.get());
@@ -118,7 +118,7 @@ final class SnapshotUpkeep {
     }
 
     private static Optional<Catalog.ArtifactFile> find(Catalog catalog, String version) {
-        return catalog.find("etcd", version, EtcdPrograms.arch());
+        return catalog.find("etcd", version, HostNeeds.arch());
     }
 
     /** What is known of a cluster's snapshots beside that they are held. */

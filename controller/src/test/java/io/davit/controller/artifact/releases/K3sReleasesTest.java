@@ -119,6 +119,8 @@ class K3sReleasesTest {
                                 "releases",
                                 store,
                                 clock)),
+                Optional.empty(),
+                Optional.empty(),
                 clock);
     }
 

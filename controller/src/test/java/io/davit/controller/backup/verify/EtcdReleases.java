@@ -1,5 +1,6 @@
 package io.davit.controller.backup.verify;
 
+import io.davit.common.HostNeeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -52,7 +53,7 @@ final class EtcdReleases {
         if (Files.isDirectory(lab)) {
             try (var files = Files.walk(lab, 3)) {
                 files.filter(file -> file.endsWith("etcd") && Files.isExecutable(file))
-                        .filter(file -> file.toString().contains("-" + EtcdPrograms.arch()))
+                        .filter(file -> file.toString().contains("-" + HostNeeds.arch()))
                         .map(Path::getParent)
                         .forEach(found::add);
             }

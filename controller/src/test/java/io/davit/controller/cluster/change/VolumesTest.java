@@ -130,7 +130,7 @@ class VolumesTest {
     }
 
     private static String text(Plan plan) {
-        return PlanText.notices(PlanMessages.plan(plan, Map.of(), List.of()));
+        return PlanText.notices(PlanMessages.plan(plan, Map.of(), List.of()), true);
     }
 
     @Test
