@@ -2,7 +2,6 @@ package io.davit.agent.profile;
 
 import io.davit.common.Names;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -20,15 +19,6 @@ public sealed interface Action {
     Map<String, Pattern> arguments();
 
     Duration deadline();
-
-    /** A program with its argument vector and a clean environment. */
-    record Argv(String name, Map<String, Pattern> arguments, Duration deadline, List<String> argv)
-            implements Action {
-        public Argv {
-            arguments = Map.copyOf(arguments);
-            argv = List.copyOf(argv);
-        }
-    }
 
     /**
      * One line to a unix socket; the answer is read to its end.
@@ -142,20 +132,6 @@ public sealed interface Action {
             ENABLE_DOWNGRADE,
             /** They get that of what the members run again. */
             CANCEL_DOWNGRADE
-        }
-    }
-
-    /** A request to a service on 127.0.0.1 without TLS. */
-    record LoopbackHttp(
-            String name,
-            Map<String, Pattern> arguments,
-            Duration deadline,
-            String method,
-            int port,
-            String path)
-            implements Action {
-        public LoopbackHttp {
-            arguments = Map.copyOf(arguments);
         }
     }
 }

@@ -11,32 +11,23 @@ import io.davit.agent.step.etcd.EtcdMembers;
 import io.davit.agent.step.kube.BootstrapData;
 import io.davit.agent.step.kube.CheckJob;
 import io.davit.agent.step.kube.NodeActions;
-import io.davit.agent.system.Command;
 import io.davit.agent.system.LocalSocket;
 import io.davit.agent.system.Printable;
 import io.davit.common.Names;
-import io.davit.common.SizeLimit;
 import io.davit.proto.agent.v1.RunAction;
 import io.davit.proto.agent.v1.Step;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
 /** A command of the profile, its arguments held to their grammars. */
 final class RunActionKind implements StepKind {
 
-    private static final SizeLimit ANSWER_LIMIT = SizeLimit.kibibytes(64);
     private static final Duration POLL = Duration.ofMillis(200);
 
     @Override
@@ -114,31 +105,17 @@ final class RunActionKind implements StepKind {
             throws StepEnded, IOException, InterruptedException {
         Map<String, String> arguments = step.getRunAction().getArgsMap();
         Action action = action(step.getRunAction(), profile);
-        if (action instanceof Action.NodeTask node) {
-            return new NodeActions(work, arguments).run(node, arguments);
-        }
-        if (action instanceof Action.JobTask) {
-            return Optional.of(new CheckJob(work, arguments).run());
-        }
-        if (action instanceof Action.BootstrapTask bootstrap) {
-            return new BootstrapData(profile, work).run(bootstrap.task());
-        }
-        if (action instanceof Action.EtcdTask etcd) {
-            return new EtcdMembers(work, arguments).run(etcd.task());
-        }
-        Duration deadline = work.left(action.deadline());
-        String answer =
-                switch (action) {
-                    case Action.Argv argv -> run(argv, arguments, deadline, work);
-                    case Action.UnixSocketLine line -> told(line, arguments, deadline, work);
-                    case Action.NodeTask _,
-                            Action.JobTask _,
-                            Action.BootstrapTask _,
-                            Action.EtcdTask _ ->
-                            throw new IllegalStateException("these tasks are done above");
-                    case Action.LoopbackHttp http ->
-                            within(deadline, action, () -> request(http, arguments, deadline));
-                };
+        return switch (action) {
+            case Action.NodeTask node -> new NodeActions(work, arguments).run(node, arguments);
+            case Action.JobTask _ -> Optional.of(new CheckJob(work, arguments).run());
+            case Action.BootstrapTask it -> new BootstrapData(profile, work).run(it.task());
+            case Action.EtcdTask etcd -> new EtcdMembers(work, arguments).run(etcd.task());
+            case Action.UnixSocketLine line ->
+                    summary(line, told(line, arguments, work.left(line.deadline()), work));
+        };
+    }
+
+    private static Optional<String> summary(Action action, String answer) {
         String first = answer.strip().lines().findFirst().orElse("");
         return Optional.of(
                 "ran "
@@ -224,62 +201,5 @@ final class RunActionKind implements StepKind {
             text = text.replace("{{" + argument.getKey() + "}}", argument.getValue());
         }
         return text;
-    }
-
-    private static String run(
-            Action.Argv action, Map<String, String> arguments, Duration deadline, StepContext work)
-            throws StepEnded, IOException, InterruptedException {
-        var argv = action.argv().stream().map(word -> filled(word, arguments)).toList();
-        var finished = work.system().processes().run(Command.of(deadline, argv));
-        if (!finished.ok()) {
-            throw StepEnded.failed("cannot run " + action.name() + ": " + finished.cause());
-        }
-        return finished.stdout();
-    }
-
-    private interface Asking {
-        String ask() throws IOException, StepEnded;
-    }
-
-    private static String within(Duration deadline, Action action, Asking asking)
-            throws StepEnded, IOException, InterruptedException {
-        try (var thread = Executors.newVirtualThreadPerTaskExecutor()) {
-            var answer = thread.submit(asking::ask);
-            try {
-                return answer.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (TimeoutException e) {
-                answer.cancel(true);
-                throw StepEnded.failed(
-                        "cannot run " + action.name() + ": no answer before the deadline");
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof StepEnded ended) {
-                    throw ended;
-                }
-                throw StepEnded.failed("cannot run " + action.name() + ": " + e.getMessage());
-            }
-        }
-    }
-
-    private static String request(
-            Action.LoopbackHttp action, Map<String, String> arguments, Duration deadline)
-            throws IOException, StepEnded {
-        URI uri =
-                URI.create("http://127.0.0.1:" + action.port() + filled(action.path(), arguments));
-        var connection = (HttpURLConnection) uri.toURL().openConnection();
-        connection.setConnectTimeout((int) deadline.toMillis());
-        connection.setReadTimeout((int) deadline.toMillis());
-        connection.setRequestMethod(action.method());
-        try {
-            int status = connection.getResponseCode();
-            if (status >= 300) {
-                throw StepEnded.failed(
-                        "cannot run %s: the service answered %d".formatted(action.name(), status));
-            }
-            try (var body = connection.getInputStream()) {
-                return ANSWER_LIMIT.readText(body, "the answer");
-            }
-        } finally {
-            connection.disconnect();
-        }
     }
 }

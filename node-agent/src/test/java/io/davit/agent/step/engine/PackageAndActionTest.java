@@ -3,7 +3,6 @@ package io.davit.agent.step.engine;
 import static io.davit.agent.step.engine.EngineHarness.step;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
 import io.davit.agent.profile.Action;
 import io.davit.agent.profile.Catalogue;
 import io.davit.agent.profile.OsPackage;
@@ -19,8 +18,6 @@ import io.davit.proto.agent.v1.RunAction;
 import io.davit.proto.agent.v1.Step;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -273,25 +270,22 @@ final class PackageAndActionTest {
     @Test
     void anActionsArgumentsAreHeldToTheirGrammarsAndNeverMeetAShell() throws Exception {
         var action =
-                new Action.Argv(
+                new Action.UnixSocketLine(
                         "greet",
                         Map.of("name", WORD),
                         Duration.ofSeconds(5),
-                        List.of("greet", "--", "{{name}}"));
+                        "/run/greet.sock",
+                        "greet {{name}}",
+                        Optional.empty(),
+                        Optional.empty());
         try (var harness = harness(action)) {
-            harness.host
-                    .processes()
-                    .when(
-                            argv -> argv.equals(List.of("greet", "--", "davit")),
-                            argv -> new Finished(0, "hello davit\nmore\n", ""));
-            assertThat(harness.one(run("greet", Map.of("name", "davit"))).getChanged().getWhat())
-                    .isEqualTo("ran greet: hello davit");
             for (var bad :
                     List.of(
                             Map.of("name", "; reboot"),
                             Map.<String, String>of(),
                             Map.of("name", "a", "other", "b"))) {
-                assertThat(harness.one(run("greet", bad)).hasFailed()).isTrue();
+                assertThat(harness.one(run("greet", bad)).getFailed().getWhy())
+                        .containsPattern("invalid value|expected the arguments");
             }
             assertThat(harness.one(run("reboot", Map.of())).getFailed().getWhy())
                     .isEqualTo("cannot run \"reboot\": role test has no such action");
@@ -345,37 +339,6 @@ final class PackageAndActionTest {
                     .isEqualTo("ran ask: fine");
             assertThat(asked.get(10, java.util.concurrent.TimeUnit.SECONDS))
                     .isEqualTo("show stat\n");
-        }
-    }
-
-    @Test
-    void aServiceOnLoopbackIsAskedAndItsRefusalIsAFailure() throws Exception {
-        var server =
-                HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
-        server.createContext(
-                "/",
-                exchange -> {
-                    boolean good = exchange.getRequestURI().getPath().equals("/good");
-                    exchange.sendResponseHeaders(good ? 200 : 503, 3);
-                    exchange.getResponseBody().write("yes".getBytes(StandardCharsets.UTF_8));
-                    exchange.close();
-                });
-        server.start();
-        try (var harness =
-                harness(
-                        new Action.LoopbackHttp(
-                                "http",
-                                Map.of("path", WORD),
-                                Duration.ofSeconds(5),
-                                "POST",
-                                server.getAddress().getPort(),
-                                "/{{path}}"))) {
-            assertThat(harness.one(run("http", Map.of("path", "good"))).getChanged().getWhat())
-                    .isEqualTo("ran http: yes");
-            assertThat(harness.one(run("http", Map.of("path", "bad"))).getFailed().getWhy())
-                    .isEqualTo("cannot run http: the service answered 503");
-        } finally {
-            server.stop(0);
         }
     }
 }
