@@ -7,7 +7,6 @@ import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.engine.ports.MaterialSource;
 import io.davit.controller.engine.ports.Timer;
 import io.davit.controller.fleet.session.Agents;
-import io.davit.controller.fleet.session.HostAwayException;
 import io.davit.controller.model.observed.HostFacts;
 import io.davit.controller.model.observed.Observation;
 import io.davit.controller.model.observed.ObservedCluster;
@@ -31,134 +30,96 @@ import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.LeastVersions;
 import io.davit.controller.plan.step.Plan;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 
-/**
- * Plans on what is so now: asks every host that matters for a new observation, all at once, and
- * hands everything to the pure planner. Changes nothing anywhere.
- */
-public final class LivePlanner {
+/** Observes a cluster and passes the result to the pure planner. It changes nothing. */
+public record LivePlanner(
+        Agents agents,
+        MaterialSource material,
+        ArtifactCatalog artifacts,
+        Planner planner,
+        BlobStore blobs,
+        Timer timer,
+        PlanTimes times) {
 
-    private static final Duration OBSERVE = Duration.ofSeconds(30);
-    private static final Duration READ_NODES = Duration.ofSeconds(10);
-    private static final Duration OBSERVE_QUIETLY = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration BACKGROUND_TIMEOUT = Duration.ofSeconds(5);
+    private static final Catalog NO_DOWNLOADS =
+            Catalog.unknown("this operation does not download artifacts", "");
 
-    private final Agents agents;
-    private final MaterialSource material;
-    private final ArtifactCatalog artifacts;
-    private final Planner planner;
-    private final BlobStore blobs;
-    private final Timer timer;
-    private final PlanTimes times;
-    private final NodeReadings nodes;
-    private final VirtualIpReadings virtualIp;
-    private final StartingServers starting;
-    private final EtcdReadings etcd;
-    private final SystemWorkloadReadings workloads;
-
-    public LivePlanner(
-            Agents agents,
-            MaterialSource material,
-            ArtifactCatalog artifacts,
-            Planner planner,
-            BlobStore blobs,
-            Timer timer,
-            PlanTimes times) {
-        this.agents = agents;
-        this.material = material;
-        this.artifacts = artifacts;
-        this.planner = planner;
-        this.blobs = blobs;
-        this.timer = timer;
-        this.times = times;
-        this.nodes = new NodeReadings(agents);
-        this.virtualIp = new VirtualIpReadings(agents);
-        this.starting = new StartingServers(agents);
-        this.etcd = new EtcdReadings(agents);
-        this.workloads = new SystemWorkloadReadings(agents, timer);
-    }
-
-    /**
-     * @param bindings of this cluster that are stored; the plan proposes the missing ones
-     * @param record {@link ClusterRecord#fresh} for a cluster that does not exist yet
-     */
+    /** Plans a new operation. The plan proposes the bindings that are missing. */
     public Plan plan(ValidSpec spec, Bindings bindings, ClusterRecord record, Approval approval)
             throws InterruptedException {
-        return plan(spec, bindings, record, approval, RolloutProgress.NONE);
+        return plan(new AcceptedCluster(spec, bindings, record), approval, RolloutProgress.NONE);
     }
 
-    /** Plans the next round of a running operation. */
-    public Plan plan(
-            ValidSpec spec,
-            Bindings bindings,
-            ClusterRecord record,
-            Approval approval,
-            RolloutProgress rollout)
+    /** Observes as much of the cluster as the intent needs, and plans. */
+    public Plan plan(AcceptedCluster cluster, Approval approval, RolloutProgress rollout)
             throws InterruptedException {
-        return switch (approval.intent()) {
-            case Intent.Snapshot snapshot -> snapshot(spec, bindings, record, approval, snapshot);
-            case Intent.Reboot _ -> reboots(spec, bindings, record, approval);
-            default -> whole(spec, bindings, record, approval, rollout); // observes everything
-        };
-    }
-
-    /** Asks only the host that it comes from; the rest of the cluster may be in any state. */
-    private Plan snapshot(
-            ValidSpec spec,
-            Bindings bindings,
-            ClusterRecord record,
-            Approval approval,
-            Intent.Snapshot wanted)
-            throws InterruptedException {
-        String cluster = spec.cluster().name();
-        if (blobs.holds(cluster, wanted.name())) {
-            return PlanBuilder.empty(cluster, spec.generation());
+        var snapshot = approval.as(Intent.Snapshot.class);
+        String name = cluster.record().cluster();
+        if (snapshot.isPresent() && blobs.holds(name, snapshot.get().name())) {
+            return PlanBuilder.empty(name, cluster.spec().generation());
         }
-        var host = bindings.host(wanted.host()).map(Set::of).orElseGet(Set::of);
         long began = System.nanoTime();
-        return plan(
-                began,
-                spec,
-                bindings,
-                record,
-                observe(host, Set.of()),
-                Catalog.unknown("a snapshot does not download artifacts", ""),
-                approval,
-                RolloutProgress.NONE);
+        var facts =
+                switch (approval.intent()) {
+                    case Intent.Snapshot it -> observeHost(cluster, it.host());
+                    case Intent.Reboot _ -> observeForReboot(cluster);
+                    default -> observeAll(cluster, approval);
+                };
+        return compute(began, input(cluster, facts, approval, rollout));
     }
 
-    private Plan reboots(ValidSpec spec, Bindings bindings, ClusterRecord record, Approval approval)
-            throws InterruptedException {
+    /** Plans for the drift check: asks one host at a time, briefly, and no download site. */
+    public Plan planQuietly(AcceptedCluster cluster) throws InterruptedException {
         long began = System.nanoTime();
-        var hosts = readNodes(observe(spec, bindings), servers(spec, bindings, record), READ_NODES);
-        var members = bindings.hosts(spec.cluster(), Role.ETCD);
-        return plan(
+        var observed =
+                hosts().oneByOne(
+                                Set.copyOf(cluster.bindings().byName().values()),
+                                BACKGROUND_TIMEOUT);
+        if (cluster.record().firstServer() instanceof FirstServer.Started) {
+            observed = readNodes(observed, cluster, BACKGROUND_TIMEOUT);
+        }
+        var spec = cluster.spec().cluster();
+        var archs = archs(cluster.spec(), observed);
+        var known = artifacts.known(spec.k3sVersion(), spec.etcdVersion(), archs);
+        if (spec.holdsWorkers()) {
+            known = known.and(artifacts.known(spec.workerVersion(), spec.etcdVersion(), archs));
+        }
+        return compute(
                 began,
-                spec,
-                bindings,
-                record,
-                etcd.readInto(hosts, members, READ_NODES),
-                Catalog.unknown("a reboot does not download artifacts", ""),
-                approval,
-                RolloutProgress.NONE);
+                input(
+                        cluster,
+                        new Facts(observed, known),
+                        Approval.of(true),
+                        RolloutProgress.NONE));
     }
 
-    /**
-     * The boots that are to end: those of these hosts now, or of all of the cluster that say that
-     * they need another one.
-     */
+    /** Returns the versions that the cluster's servers and etcd members run. */
+    public RunningVersions running(AcceptedCluster cluster) throws InterruptedException {
+        var asked = new HashSet<>(servers(cluster));
+        asked.addAll(members(cluster));
+        var observed =
+                readNodes(hosts().inParallel(it -> asked.contains(it.hostId())), cluster, TIMEOUT);
+        return planner.running(
+                input(
+                        cluster,
+                        new Facts(observed, NO_DOWNLOADS),
+                        Approval.of(false),
+                        RolloutProgress.NONE));
+    }
+
+    /** Returns the intent to reboot these hosts, or all hosts that need it if the set is empty. */
     public Intent.Reboot boots(AcceptedCluster cluster, Set<String> names)
             throws InterruptedException {
-        var observed = observe(cluster.spec(), cluster.bindings());
+        var observed = hosts().all(cluster);
         var boots = new TreeMap<String, String>();
         names.forEach(name -> boots.put(name, ""));
         for (HostSpec host : cluster.spec().cluster().hosts()) {
@@ -177,141 +138,6 @@ public final class LivePlanner {
         return new Intent.Reboot(boots);
     }
 
-    /** Which versions the servers and etcd's members of an accepted cluster run now. */
-    public RunningVersions running(AcceptedCluster cluster) throws InterruptedException {
-        var spec = cluster.spec();
-        var servers = servers(spec, cluster.bindings(), cluster.record());
-        var asked = new HashSet<>(servers);
-        asked.addAll(cluster.bindings().hosts(spec.cluster(), Role.ETCD));
-        return planner.running(
-                new PlanInput(
-                        spec,
-                        cluster.bindings(),
-                        cluster.record(),
-                        readNodes(observe(asked, Set.of()), servers, READ_NODES),
-                        Catalog.unknown("a read-only check does not download artifacts", ""),
-                        material.material(spec.cluster().name()),
-                        timer.now(),
-                        Approval.of(false)));
-    }
-
-    private Plan whole(
-            ValidSpec spec,
-            Bindings bindings,
-            ClusterRecord record,
-            Approval approval,
-            RolloutProgress rollout)
-            throws InterruptedException {
-        long began = System.nanoTime();
-        var seen = observe(spec, bindings);
-        boolean built = record.firstServer() instanceof FirstServer.Started;
-        boolean takeDown = approval.intent() instanceof Intent.TakeDown;
-        // Later it is the cluster's own, also where its holder leaves or is away.
-        var hosts =
-                !built && !takeDown && approval.onlyHosts().isEmpty()
-                        ? virtualIp.readInto(seen, spec.cluster())
-                        : seen;
-        var observed =
-                !takeDown && built
-                        ? etcd.readInto(
-                                readNodes(hosts, servers(spec, bindings, record), READ_NODES),
-                                bindings.hosts(spec.cluster(), Role.ETCD),
-                                record,
-                                spec.cluster().etcdVersion(),
-                                READ_NODES)
-                        : hosts;
-        observed = workloads.readInto(observed, spec.cluster(), servers(spec, bindings, record));
-        return plan(
-                began,
-                spec,
-                bindings,
-                record,
-                observed,
-                catalog(spec, observed),
-                approval,
-                rollout);
-    }
-
-    /**
-     * What it would take to have a cluster as it was accepted, for whoever looks again and again:
-     * its hosts are asked one after another and not for long, and nobody outside is asked.
-     */
-    public Plan planQuietly(AcceptedCluster cluster) throws InterruptedException {
-        var bindings = cluster.bindings();
-        long began = System.nanoTime();
-        var hosts = observeInTurn(bindings);
-        var observed =
-                cluster.record().firstServer() instanceof FirstServer.Started
-                        ? readNodes(
-                                hosts,
-                                servers(cluster.spec(), bindings, cluster.record()),
-                                OBSERVE_QUIETLY)
-                        : hosts;
-        var spec = cluster.spec();
-        var archs = archs(spec, observed);
-        var etcdVersion = spec.cluster().etcdVersion();
-        var known = artifacts.known(spec.cluster().k3sVersion(), etcdVersion, archs);
-        if (spec.cluster().holdsWorkers()) {
-            known = known.and(artifacts.known(spec.cluster().workerVersion(), etcdVersion, archs));
-        }
-        return plan(
-                began,
-                spec,
-                bindings,
-                cluster.record(),
-                observed,
-                known,
-                Approval.of(true),
-                RolloutProgress.NONE);
-    }
-
-    /** Also those that are to be servers no more: until they have left they can tell. */
-    private static List<HostId> servers(ValidSpec spec, Bindings bindings, ClusterRecord record) {
-        var servers = new LinkedHashSet<>(bindings.hosts(spec.cluster(), Role.CONTROL_PLANE));
-        bindings.byName().entrySet().stream()
-                .filter(host ->
-                        record.hasJoined(Role.CONTROL_PLANE.text(), host.getKey(), host.getValue()))
-                .forEach(host -> servers.add(host.getValue()));
-        return List.copyOf(servers);
-    }
-
-    private ObservedCluster readNodes(
-            ObservedCluster hosts, List<HostId> servers, Duration patience)
-            throws InterruptedException {
-        return nodes.readInto(starting.readInto(hosts, servers, patience), servers, patience);
-    }
-
-    /**
-     * Runs the pure planner. {@code began} is the {@link System#nanoTime} before the observation.
-     */
-    private Plan plan(
-            long began,
-            ValidSpec spec,
-            Bindings bindings,
-            ClusterRecord record,
-            ObservedCluster observed,
-            Catalog catalog,
-            Approval approval,
-            RolloutProgress rollout) {
-        long observedAt = System.nanoTime();
-        Plan plan =
-                planner.plan(
-                        new PlanInput(
-                                spec,
-                                bindings,
-                                record,
-                                observed,
-                                catalog,
-                                material.material(spec.cluster().name()),
-                                timer.now(),
-                                approval,
-                                rollout));
-        times.planned(
-                Duration.ofNanos(observedAt - began),
-                Duration.ofNanos(System.nanoTime() - observedAt));
-        return plan;
-    }
-
     /** Returns the versions that the cluster's credentials have after this rotation. */
     public LeastVersions versionsAfter(
             CredentialRotation rotation, ClusterRecord record, String cluster) {
@@ -323,61 +149,99 @@ public final class LivePlanner {
         };
     }
 
-    private ObservedCluster observeInTurn(Bindings bindings) throws InterruptedException {
-        Set<HostId> bound = Set.copyOf(bindings.byName().values());
-        var hosts = new ArrayList<ObservedHost>();
-        for (ObservedHost host : agents.hosts()) {
-            hosts.add(
-                    host.connected() && bound.contains(host.hostId())
-                            ? ask(host, OBSERVE_QUIETLY)
-                            : host);
-        }
-        return ObservedCluster.of(hosts);
+    private record Facts(ObservedCluster observed, Catalog catalog) {}
+
+    private Facts observeHost(AcceptedCluster cluster, String name) throws InterruptedException {
+        var host = cluster.bindings().host(name);
+        return new Facts(
+                hosts().inParallel(it -> host.equals(Optional.of(it.hostId()))), NO_DOWNLOADS);
     }
 
-    private ObservedCluster observe(ValidSpec spec, Bindings bindings) throws InterruptedException {
-        var addresses = new HashSet<String>();
-        spec.cluster().hosts().stream().map(HostSpec::address).forEach(addresses::add);
-        return observe(Set.copyOf(bindings.byName().values()), addresses);
+    private Facts observeForReboot(AcceptedCluster cluster) throws InterruptedException {
+        var observed = readNodes(hosts().all(cluster), cluster, TIMEOUT);
+        return new Facts(
+                new EtcdReadings(agents).readInto(observed, members(cluster), TIMEOUT),
+                NO_DOWNLOADS);
     }
 
-    private ObservedCluster observe(Set<HostId> bound, Set<String> addresses)
+    private Facts observeAll(AcceptedCluster cluster, Approval approval)
             throws InterruptedException {
-        var hosts = new ArrayList<ObservedHost>();
-        var asked = new ArrayList<Future<ObservedHost>>();
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (ObservedHost host : agents.hosts()) {
-                boolean matters =
-                        bound.contains(host.hostId()) || addresses.contains(host.peerAddress());
-                if (matters && host.connected()) {
-                    asked.add(threads.submit(() -> ask(host, OBSERVE)));
-                } else {
-                    hosts.add(host);
-                }
-            }
-            for (Future<ObservedHost> answer : asked) {
-                hosts.add(answer.get());
-            }
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(
-                    "cannot read the state of the hosts: " + e.getCause(), e);
+        var spec = cluster.spec().cluster();
+        var observed = hosts().all(cluster);
+        boolean built = cluster.record().firstServer() instanceof FirstServer.Started;
+        boolean takeDown = approval.intent() instanceof Intent.TakeDown;
+        if (built && !takeDown) {
+            observed = readNodes(observed, cluster, TIMEOUT);
+            observed =
+                    new EtcdReadings(agents)
+                            .readInto(
+                                    observed,
+                                    members(cluster),
+                                    cluster.record(),
+                                    spec.etcdVersion(),
+                                    TIMEOUT);
+        } else if (!takeDown && approval.onlyHosts().isEmpty()) {
+            // Once the cluster is built, a host that answers at the virtual IP is one of its own.
+            observed = new VirtualIpReadings(agents).readInto(observed, spec);
         }
-        return ObservedCluster.of(hosts);
+        observed =
+                new SystemWorkloadReadings(agents, timer)
+                        .readInto(observed, spec, servers(cluster));
+        return new Facts(observed, catalog(cluster.spec(), observed));
     }
 
-    private ObservedHost ask(ObservedHost host, Duration patience) throws InterruptedException {
-        try {
-            return agents.observe(host.hostId(), patience);
-        } catch (HostAwayException e) {
-            return new ObservedHost(
-                    host.hostId(),
-                    host.peerAddress(),
-                    false,
-                    host.observation(),
-                    host.age(),
-                    host.clockOffset(),
-                    host.enrolment());
-        }
+    private PlanInput input(
+            AcceptedCluster cluster, Facts facts, Approval approval, RolloutProgress rollout) {
+        return new PlanInput(
+                cluster.spec(),
+                cluster.bindings(),
+                cluster.record(),
+                facts.observed(),
+                facts.catalog(),
+                material.material(cluster.record().cluster()),
+                timer.now(),
+                approval,
+                rollout);
+    }
+
+    private Plan compute(long beganNanos, PlanInput input) {
+        long observed = System.nanoTime();
+        var plan = planner.plan(input);
+        times.planned(
+                Duration.ofNanos(observed - beganNanos),
+                Duration.ofNanos(System.nanoTime() - observed));
+        return plan;
+    }
+
+    private HostObserver hosts() {
+        return new HostObserver(agents);
+    }
+
+    private ObservedCluster readNodes(
+            ObservedCluster hosts, AcceptedCluster cluster, Duration timeout)
+            throws InterruptedException {
+        var servers = servers(cluster);
+        var started = new StartingServers(agents).readInto(hosts, servers, timeout);
+        return new NodeReadings(agents).readInto(started, servers, timeout);
+    }
+
+    private static List<HostId> members(AcceptedCluster cluster) {
+        return cluster.bindings().hosts(cluster.spec().cluster(), Role.ETCD);
+    }
+
+    /** Includes the servers that are leaving, because they can answer until they have left. */
+    private static List<HostId> servers(AcceptedCluster cluster) {
+        var servers =
+                new LinkedHashSet<>(
+                        cluster.bindings().hosts(cluster.spec().cluster(), Role.CONTROL_PLANE));
+        cluster.bindings()
+                .byName()
+                .forEach((name, id) -> {
+                    if (cluster.record().hasJoined(Role.CONTROL_PLANE.text(), name, id)) {
+                        servers.add(id);
+                    }
+                });
+        return List.copyOf(servers);
     }
 
     private Catalog catalog(ValidSpec spec, ObservedCluster observed) throws InterruptedException {
@@ -398,7 +262,7 @@ public final class LivePlanner {
 
     private static Set<String> archs(ValidSpec spec, ObservedCluster observed) {
         var archs = new TreeSet<String>();
-        List<String> addresses = spec.cluster().hosts().stream().map(HostSpec::address).toList();
+        var addresses = HostObserver.addresses(spec);
         observed.hosts().values().stream()
                 .filter(host -> addresses.contains(host.peerAddress()))
                 .forEach(host -> host.observation().ifPresent(o -> archs.add(o.facts().arch())));

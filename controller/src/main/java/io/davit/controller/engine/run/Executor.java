@@ -1,5 +1,6 @@
 package io.davit.controller.engine.run;
 
+import io.davit.common.Backoff;
 import io.davit.controller.engine.guard.RestartGuard;
 import io.davit.controller.engine.observe.LivePlanner;
 import io.davit.controller.engine.operation.Cancellation;
@@ -50,8 +51,8 @@ public final class Executor {
 
     private static final int STALLED_ROUNDS = 6;
     private static final int REPEATS = 2;
-    private static final Duration BACKOFF = Duration.ofSeconds(1);
-    private static final Duration BACKOFF_LIMIT = Duration.ofSeconds(60);
+    private static final Backoff BACKOFF =
+            new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(60));
 
     private final Agents agents;
     private final ClusterStore clusters;
@@ -168,7 +169,7 @@ public final class Executor {
             }
             returning.expect();
             if (!open.isEmpty()) {
-                services.timer().sleep(pause(stalled));
+                services.timer().sleep(BACKOFF.delay(stalled + 1));
             }
         }
     }
@@ -227,12 +228,7 @@ public final class Executor {
     private Plan plan(OperationFeed feed, AcceptedCluster cluster) throws InterruptedException {
         var operation = feed.operation();
         var rollout = new StepProgress(feed.steps()).rollout(operation);
-        return planner.plan(
-                cluster.spec(),
-                cluster.bindings(),
-                cluster.record(),
-                operation.approval(),
-                rollout);
+        return planner.plan(cluster, operation.approval(), rollout);
     }
 
     /** Stores with the cluster whether the current plan has a pause that has not been reached. */
@@ -316,12 +312,6 @@ public final class Executor {
                                                 : s.remedy())
                                 .at(s.step().host(), s.step().role(), s.step().id()))
                 .toList();
-    }
-
-    /** A little longer with every round that brought nothing. */
-    private static Duration pause(int stalled) {
-        var pause = BACKOFF.multipliedBy(1L << Math.min(stalled, 6));
-        return pause.compareTo(BACKOFF_LIMIT) > 0 ? BACKOFF_LIMIT : pause;
     }
 
     /** Notices work that ends well and is planned again all the same. */
