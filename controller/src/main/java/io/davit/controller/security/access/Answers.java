@@ -19,15 +19,27 @@ public final class Answers {
 
     private Answers() {}
 
+    /** Computes an answer. The controller interrupts it when it stops. */
+    public interface Work<A> {
+        A get() throws InterruptedException;
+    }
+
     /**
      * Answers with what the supplier returns.
      *
      * @param work throws {@link StatusRuntimeException} for what the peer is to be told
      */
-    public static <A> void unary(StreamObserver<A> observer, Supplier<A> work) {
+    public static <A> void unary(StreamObserver<A> observer, Work<A> work) {
         A answer;
         try {
             answer = work.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            observer.onError(
+                    refusal(
+                            Status.UNAVAILABLE,
+                            "cannot finish the request: the controller is stopping"));
+            return;
         } catch (StatusRuntimeException refused) {
             observer.onError(refused);
             return;

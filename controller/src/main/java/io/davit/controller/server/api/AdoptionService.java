@@ -109,7 +109,7 @@ public final class AdoptionService extends AdoptionGrpc.AdoptionImplBase {
                                     + " mode that it enters only after a restore from a backup"));
     }
 
-    private DifferencesResponse differences(RestoredMark mark) {
+    private DifferencesResponse differences(RestoredMark mark) throws InterruptedException {
         var answer =
                 DifferencesResponse.newBuilder()
                         .setBackedUpAt(Answers.timestamp(mark.backedUpAt()))
@@ -132,12 +132,11 @@ public final class AdoptionService extends AdoptionGrpc.AdoptionImplBase {
             String name = cluster.spec().cluster().name();
             try {
                 var plan =
-                        InterruptibleCalls.uninterrupted(() ->
-                                planner.plan(
-                                        cluster.spec(),
-                                        cluster.bindings(),
-                                        cluster.record(),
-                                        Approval.of(false)));
+                        planner.plan(
+                                cluster.spec(),
+                                cluster.bindings(),
+                                cluster.record(),
+                                Approval.of(false));
                 answer.addPlans(PlanMessages.plan(plan, Map.of(), List.of()));
             } catch (IllegalStateException e) {
                 answer.addUnplanned(name + ": " + e.getMessage());

@@ -93,10 +93,9 @@ public final class ArtifactsService extends ArtifactsGrpc.ArtifactsImplBase {
                 observer,
                 () -> {
                     var removed =
-                            InterruptibleCalls.uninterrupted(() ->
-                                    request.getUnused()
-                                            ? held.removeUnused(actor)
-                                            : List.of(held.remove(actor, request.getSha256())));
+                            request.getUnused()
+                                    ? held.removeUnused(actor)
+                                    : List.of(held.remove(actor, request.getSha256()));
                     return RemoveArtifactsResponse.newBuilder()
                             .addAllArtifacts(views(removed))
                             .build();
@@ -113,8 +112,7 @@ public final class ArtifactsService extends ArtifactsGrpc.ArtifactsImplBase {
                     var k3s = k3s(request.getK3SVersion());
                     var etcd = etcd(request.getEtcdVersion(), k3s);
                     var archs = archs(request.getArchsList());
-                    var fetched =
-                            InterruptibleCalls.uninterrupted(() -> fetch(actor, k3s, etcd, archs));
+                    var fetched = fetch(actor, k3s, etcd, archs);
                     return FetchArtifactsResponse.newBuilder()
                             .addAllArtifacts(
                                     views(
@@ -175,8 +173,7 @@ public final class ArtifactsService extends ArtifactsGrpc.ArtifactsImplBase {
                                         "cannot fetch: \""
                                                 + Names.printable(text)
                                                 + "\" is not a K3s version"));
-        if (InterruptibleCalls.uninterrupted(() -> k3sReleases.published(version))
-                instanceof NotPublished not) {
+        if (k3sReleases.published(version) instanceof NotPublished not) {
             throw Answers.refusal(
                     Status.NOT_FOUND,
                     "cannot fetch K3s %s: it is not published in %s; the closest versions are %s"

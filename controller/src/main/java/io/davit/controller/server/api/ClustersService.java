@@ -112,8 +112,7 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                                     "",
                                     "");
                     var answer = PlanResponse.newBuilder();
-                    switch (InterruptibleCalls.uninterrupted(
-                            () -> lifecycle.preview(actor, wanted))) {
+                    switch (lifecycle.preview(actor, wanted)) {
                         case ClusterLifecycle.Invalid(var problems) ->
                                 answer.addAllProblems(
                                         PlanMessages.problems(
@@ -215,8 +214,7 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                 () -> {
                     var asked = request.get();
                     return PlanMessages.answer(
-                            InterruptibleCalls.uninterrupted(() -> lifecycle.run(actor, asked)),
-                            Names.printable(fileName));
+                            lifecycle.run(actor, asked), Names.printable(fileName));
                 });
     }
 
@@ -335,7 +333,7 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                     var answer =
                             StatusResponse.newBuilder()
                                     .setAskedAt(Answers.timestamp(clock.instant()));
-                    InterruptibleCalls.uninterrupted(() -> readings.of(asked)).stream()
+                    readings.of(asked).stream()
                             .map(StatusMessages::cluster)
                             .forEach(answer::addClusters);
                     return answer.addAllNotes(notes.get()).build();

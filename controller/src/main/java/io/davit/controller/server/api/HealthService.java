@@ -63,8 +63,8 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
                 observer,
                 () -> {
                     Predicate<String> sees = Peer.current()::sees;
-                    return InterruptibleCalls.uninterrupted(
-                                    () -> explanations.of(request.getSubject(), sees))
+                    return explanations
+                            .of(request.getSubject(), sees)
                             .map(answer ->
                                     answer.toBuilder()
                                             .setNow(Answers.timestamp(clock.instant()))

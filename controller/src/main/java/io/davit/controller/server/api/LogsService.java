@@ -71,7 +71,7 @@ public final class LogsService extends LogsGrpc.LogsImplBase {
                                     request.getCursor(),
                                     request.getTail(),
                                     Duration.ofSeconds(request.getSince().getSeconds()));
-                    return InterruptibleCalls.uninterrupted(() -> page(host, query));
+                    return page(host, query);
                 });
     }
 

@@ -25,8 +25,6 @@ public final class ReleasesService extends ReleasesGrpc.ReleasesImplBase {
                 observer,
                 () ->
                         ReleaseMessages.versions(
-                                InterruptibleCalls.uninterrupted(k3sReleases::overview),
-                                etcdReleases,
-                                k3sReleases.now()));
+                                k3sReleases.overview(), etcdReleases, k3sReleases.now()));
     }
 }

@@ -71,7 +71,7 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
                     }
                     var answer = TakeSnapshotResponse.newBuilder();
                     var taking = new TakeSnapshot(cluster);
-                    switch (InterruptibleCalls.uninterrupted(() -> lifecycle.run(actor, taking))) {
+                    switch (lifecycle.run(actor, taking)) {
                         case ClusterLifecycle.Started(var operation) ->
                                 answer.setOperationId(operation).setHost(host(operation));
                         case ClusterLifecycle.Refused refused ->
@@ -162,9 +162,7 @@ public final class SnapshotsService extends EtcdSnapshotsGrpc.EtcdSnapshotsImplB
                                             ? Optional.of(versionsOf(request.getName()))
                                             : Optional.empty(),
                                     request.getPlanDigest());
-                    return PlanMessages.answer(
-                            InterruptibleCalls.uninterrupted(() -> lifecycle.run(actor, restore)),
-                            "");
+                    return PlanMessages.answer(lifecycle.run(actor, restore), "");
                 });
     }
 
