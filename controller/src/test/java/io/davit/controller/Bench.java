@@ -33,6 +33,7 @@ import io.davit.controller.plan.step.ControllerWork;
 import io.davit.controller.plan.step.ControllerWork.Parting;
 import io.davit.controller.plan.step.EtcdState;
 import io.davit.controller.plan.step.FirstServer;
+import io.davit.controller.plan.step.FleetWork;
 import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.LeastVersions;
 import io.davit.controller.plan.step.Plan;
@@ -247,6 +248,7 @@ public final class Bench {
                     }
                 }
                 case ControllerWork work -> controller(work);
+                case FleetWork work -> throw new AssertionError("not for a cluster: " + work);
             }
         }
         return bad;

@@ -47,6 +47,8 @@ public final class Planner {
             case Intent.Reboot _ -> roles.reboots().plan(bind(input), plan);
             case Intent.TakeDown(var data) ->
                     TakeDown.plan(Binder.leaveAll(input, plan), data, plan);
+            case Intent.UpgradeAgents _ ->
+                    throw new IllegalArgumentException("an agent upgrade has no cluster to plan");
         }
         OlderAgents.check(input, plan);
         return plan.finish(input.spec().cluster().name(), input.spec().generation());

@@ -7,7 +7,6 @@ import io.davit.common.Names;
 import io.davit.common.Secret;
 import io.davit.common.SizeLimit;
 import io.davit.controller.cluster.accepted.StoredOperations;
-import io.davit.controller.cluster.agentupgrade.UpgradeRecord;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.fleet.session.StoredEpoch;
@@ -317,21 +316,20 @@ public final class Restore {
                     new Change(new Actor("root", "", ""), "restore", "controller", mark.toString()),
                     transaction -> {
                         mark.put(transaction);
-                        UpgradeRecord.endRestored(
-                                transaction, interrupted(manifest), clock.instant());
                         return mark;
                     });
             var operations = new StoredOperations(changes, store);
             var stopped = new ArrayList<String>();
-            for (OperationRecord operation : operations.list("", Integer.MAX_VALUE)) {
+            for (OperationRecord operation : operations.all()) {
                 if (!operation.state().ended()) {
-                    operations.save(
-                            operation.ended(
-                                    OperationState.NEEDS_ATTENTION,
-                                    List.of(interrupted(manifest)),
-                                    List.of(),
-                                    clock.instant()));
-                    stopped.add(operation.id());
+                    // Only the operations of a cluster are listed, and can be resumed.
+                    boolean listed = !operation.cluster().isEmpty();
+                    var end = listed ? OperationState.NEEDS_ATTENTION : OperationState.FAILED;
+                    var why = List.of(interrupted(manifest));
+                    operations.save(operation.ended(end, why, List.of(), clock.instant()));
+                    if (listed) {
+                        stopped.add(operation.id());
+                    }
                 }
             }
             return List.copyOf(stopped);

@@ -4,6 +4,7 @@ import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.engine.operation.OperationStore;
 import io.davit.controller.engine.operation.StepRecord;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.security.audit.Actor;
 import io.davit.controller.security.audit.Change;
 import io.davit.controller.security.audit.Changes;
@@ -16,6 +17,7 @@ import io.davit.controller.state.store.Transaction;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
  */
 public final class StoredOperations implements OperationStore {
 
-    static final Table<OperationRecord> OPERATIONS =
+    public static final Table<OperationRecord> OPERATIONS =
             new Table<>("operation", OperationRecord.class);
     private static final Table<StepRecord> STEPS = new Table<>("operation-step", StepRecord.class);
 
@@ -58,13 +60,12 @@ public final class StoredOperations implements OperationStore {
     @Override
     public void save(OperationRecord operation) {
         changes.make(
-                new Change(
-                        Actor.controller(),
-                        "operation." + operation.state(),
-                        "operation/" + operation.id(),
-                        ""),
+                audit(operation),
                 transaction -> {
                     transaction.put(OPERATIONS, operation.id(), operation);
+                    if (operation.cluster().isEmpty()) {
+                        return operation;
+                    }
                     var there = transaction.find(ClusterDocument.TABLE, operation.cluster());
                     if (there.isEmpty() && operation.state().ended()) {
                         return operation; // it was the cluster's last
@@ -80,6 +81,15 @@ public final class StoredOperations implements OperationStore {
         if (operation.state().ended()) {
             places.remove(operation.id());
         }
+    }
+
+    /** Agent upgrades have their own names in the audit log. */
+    private static Change audit(OperationRecord operation) {
+        boolean agents = operation.approval().intent() instanceof Intent.UpgradeAgents;
+        String kind = agents ? "agent-upgrade" : "operation";
+        String state = operation.state().name();
+        String method = kind + "." + (agents ? state.toLowerCase(Locale.ROOT) : state);
+        return new Change(Actor.controller(), method, kind + "/" + operation.id(), "");
     }
 
     /** The cluster is an operation's while it runs, and kept for it while it is paused. */
@@ -99,19 +109,17 @@ public final class StoredOperations implements OperationStore {
 
     @Override
     public void saveSteps(String operationId, List<StepRecord> steps) {
-        var placed = new HashMap<String, String>();
-        write(transaction -> {
-            placed.clear();
-            transaction
-                    .below(STEPS, operationId)
-                    .forEach(row -> transaction.remove(STEPS, row.id()));
-            for (int i = 0; i < steps.size(); i++) {
-                String place = operationId + "/" + String.format("%05d", i);
-                placed.put(steps.get(i).step().id(), place);
-                transaction.put(STEPS, place, steps.get(i));
-            }
-        });
-        places.put(operationId, Map.copyOf(placed));
+        write(transaction -> putSteps(transaction, operationId, steps));
+        places.remove(operationId);
+    }
+
+    /** Replaces the steps of an operation. */
+    public static void putSteps(
+            Transaction transaction, String operationId, List<StepRecord> steps) {
+        transaction.below(STEPS, operationId).forEach(row -> transaction.remove(STEPS, row.id()));
+        for (int i = 0; i < steps.size(); i++) {
+            transaction.put(STEPS, operationId + "/" + String.format("%05d", i), steps.get(i));
+        }
     }
 
     @Override
@@ -178,11 +186,7 @@ public final class StoredOperations implements OperationStore {
     }
 
     @Override
-    public List<OperationRecord> list(String cluster, int limit) {
-        return records.all(OPERATIONS).reversed().stream()
-                .map(Row::value)
-                .filter(operation -> cluster.isEmpty() || operation.cluster().equals(cluster))
-                .limit(limit)
-                .toList();
+    public List<OperationRecord> all() {
+        return records.all(OPERATIONS).reversed().stream().map(Row::value).toList();
     }
 }

@@ -1,75 +1,79 @@
 package io.davit.controller.cluster.agentupgrade;
 
+import static io.davit.controller.cluster.accepted.StoredOperations.OPERATIONS;
+
 import io.davit.common.HostId;
-import io.davit.controller.engine.ports.Timer;
-import io.davit.controller.engine.run.EndRecorder;
-import io.davit.controller.fleet.health.EventLog;
-import io.davit.controller.fleet.session.AgentBuilds;
+import io.davit.controller.cluster.accepted.StoredOperations;
+import io.davit.controller.engine.operation.OperationRecord;
+import io.davit.controller.engine.operation.OperationStore;
+import io.davit.controller.engine.operation.StepRecord;
+import io.davit.controller.engine.operation.StepState;
+import io.davit.controller.engine.run.Operations;
+import io.davit.controller.engine.run.Operations.OperationRefusedException;
 import io.davit.controller.fleet.session.ArtifactGate;
 import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.security.audit.Actor;
+import io.davit.controller.security.audit.Change;
 import io.davit.controller.security.audit.Changes;
-import io.davit.controller.state.store.StateStore;
-import java.time.Duration;
+import io.davit.controller.state.store.Transaction;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Upgrades of agents, one at a time. After a start of the controller {@link #resume} goes on with
- * the one that ran.
- */
-public final class AgentUpgrades implements ArtifactGate, AutoCloseable {
+/** Accepts, cancels and reports agent upgrades. {@link Operations} runs them, one at a time. */
+public final class AgentUpgrades implements ArtifactGate {
 
     private static final Logger LOG = LoggerFactory.getLogger(AgentUpgrades.class);
-    private static final String AGAIN = "run `davit agents upgrade` again";
 
     private final UpgradePlanner planner;
-    private final AgentBuilds agents;
-    private final Fleet fleet;
-    private final UpgradeStore store;
-    private final EventLog events;
-    private final Timer timer;
-    private final long epoch;
-    private final AtomicBoolean cancelled = new AtomicBoolean();
-    private @Nullable Thread thread;
-    private @Nullable UpgradeRun run;
+    private final Operations operations;
+    private final OperationStore store;
+    private final Changes changes;
 
-    /**
-     * @param ids of upgrades; they sort by time
-     */
+    /** The ID of the running upgrade, or else of the last one. */
+    private volatile Optional<String> newest;
+
+    /** Creates the service, and registers the rollout with the engine. */
     public AgentUpgrades(
+            AgentRollout rollout,
             AgentPackages packages,
-            AgentBuilds agents,
-            Fleet fleet,
+            Operations operations,
+            OperationStore store,
             Changes changes,
-            StateStore store,
-            EventLog events,
-            Timer timer,
-            long epoch,
             String controllerVersion,
             Supplier<String> ids) {
-        this.planner = new UpgradePlanner(packages, agents, fleet, timer, controllerVersion, ids);
-        this.agents = agents;
-        this.fleet = fleet;
-        this.store = new UpgradeStore(changes, store);
-        this.events = events;
-        this.timer = timer;
-        this.epoch = epoch;
+        this.planner =
+                new UpgradePlanner(
+                        packages,
+                        rollout.agents(),
+                        rollout.fleet(),
+                        rollout.timer(),
+                        controllerVersion,
+                        ids);
+        this.operations = operations;
+        this.store = store;
+        this.changes = changes;
+        this.newest =
+                store.all().stream()
+                        .filter(AgentUpgrades::isUpgrade)
+                        .min(Comparator.comparing(it -> it.state().ended()))
+                        .map(OperationRecord::id);
+        operations.register(Intent.UpgradeAgents.class, rollout);
     }
 
     /**
-     * What is asked for.
+     * A request to upgrade agents.
      *
-     * @param hosts as people name them; empty: all
-     * @param version or build; empty: the controller's own
-     * @param again also to what did not stand its trial on a host before
+     * @param hosts names or ID prefixes; empty for all hosts
+     * @param version a version or build; empty for the controller's version
+     * @param again also install a build that a host has rolled back before
      */
     public record Request(List<String> hosts, String version, boolean again) {
         public Request {
@@ -77,163 +81,165 @@ public final class AgentUpgrades implements ArtifactGate, AutoCloseable {
         }
     }
 
-    /** What comes of a request. */
+    /** The result of a request. */
     public sealed interface Answer {}
 
-    /** Something is in the way; nothing was done. */
+    /** The upgrade cannot start. */
     public record Refused(List<Blocker> why) implements Answer {
         public Refused {
             why = List.copyOf(why);
         }
     }
 
-    /** They all run it. */
+    /** All hosts already run the build. */
     public record NothingToDo() implements Answer {}
 
-    /** This is what it does, or would do. */
+    /** The planned or running upgrade. */
     public record Accepted(View view) implements Answer {}
 
-    /**
-     * An upgrade with its hosts.
-     *
-     * @param waitsFor what the next batch waits for; empty if for nothing
-     */
-    public record View(UpgradeRecord upgrade, List<HostUpgrade> hosts, String waitsFor) {
+    /** An upgrade, its hosts, and what the next batch is waiting for, if anything. */
+    public record View(OperationRecord upgrade, List<HostUpgrade> hosts, String waitsFor) {
         public View {
             hosts = List.copyOf(hosts);
         }
+
+        public String version() {
+            return AgentRollout.intent(upgrade).version();
+        }
+
+        private Set<List<String>> targets() {
+            return hosts.stream()
+                    .map(it -> List.of(it.work().hostId(), it.work().target().build()))
+                    .collect(Collectors.toSet());
+        }
     }
 
-    /** The newest, running or ended. */
-    public synchronized Optional<View> newest() {
-        return store.newest()
-                .map(upgrade ->
-                        new View(
-                                upgrade,
-                                store.hosts(upgrade.id()),
-                                run == null || upgrade.state().ended() ? "" : run.waitsFor()));
+    private static boolean isUpgrade(OperationRecord operation) {
+        return operation.approval().intent() instanceof Intent.UpgradeAgents;
     }
 
-    /** What would be done. */
+    /** Returns the running upgrade, or else the last one. */
+    public Optional<View> newest() {
+        return newest.flatMap(store::find).map(this::view);
+    }
+
+    private View view(OperationRecord upgrade) {
+        var steps = operations.steps(upgrade.id());
+        var waitsFor =
+                steps.stream()
+                        .filter(it -> it.state() == StepState.WAITING && !it.detail().isEmpty())
+                        .map(StepRecord::detail);
+        return new View(upgrade, HostUpgrade.of(steps), waitsFor.findFirst().orElse(""));
+    }
+
+    private Optional<View> running() {
+        return newest.flatMap(store::find).filter(it -> !it.state().ended()).map(this::view);
+    }
+
+    /** Returns what {@link #begin} would do. */
     public Answer plan(Request request) throws InterruptedException {
         return planner.plan(Actor.controller(), request);
     }
 
-    /** Does it; where all of it is being done already, it is not begun twice. */
+    /** Starts an upgrade, or returns the running one if it covers the request. */
     public Answer begin(Actor actor, Request request) throws InterruptedException {
-        var draft = planner.plan(actor, request);
-        if (!(draft instanceof Accepted accepted)) {
-            return draft;
+        var answer = planner.plan(actor, request);
+        return answer instanceof Accepted(var planned) ? start(actor, planned) : answer;
+    }
+
+    private synchronized Answer start(Actor actor, View planned) {
+        var running = running();
+        if (running.isPresent()) {
+            return join(running.get(), planned);
         }
-        var upgrade = accepted.view().upgrade();
-        var other = store.begin(actor, upgrade, accepted.view().hosts());
-        if (other.isPresent()) {
-            return beside(other.get(), accepted.view());
-        }
+        var upgrade = planned.upgrade();
+        var hostIds = planned.hosts().stream().map(it -> it.work().hostId()).toList();
+        var steps = planned.hosts().stream().map(HostUpgrade::step).toList();
+        save(
+                actor,
+                "davit.operator.v1.Agents/Upgrade",
+                planned.version() + " " + hostIds,
+                upgrade.id(),
+                transaction -> {
+                    transaction.put(OPERATIONS, upgrade.id(), upgrade);
+                    StoredOperations.putSteps(transaction, upgrade.id(), steps);
+                });
+        newest = Optional.of(upgrade.id());
         LOG.info(
                 "accepted agent upgrade {}: {} agents to version {}",
                 upgrade.id(),
-                accepted.view().hosts().size(),
-                upgrade.version());
-        start(upgrade, false);
-        return accepted;
-    }
-
-    private Answer beside(UpgradeRecord running, View wanted) {
-        boolean again = running.again() || !wanted.upgrade().again();
-        return again && targets(store.hosts(running.id())).containsAll(targets(wanted.hosts()))
-                ? newest().<Answer>map(Accepted::new).orElseThrow()
-                : new Refused(List.of(busy(running)));
-    }
-
-    private static Set<List<String>> targets(List<HostUpgrade> hosts) {
-        return hosts.stream()
-                .map(host -> List.of(host.hostId(), host.target().build()))
-                .collect(Collectors.toSet());
-    }
-
-    private static Blocker busy(UpgradeRecord running) {
-        return Blocker.of(
-                "agent upgrade %s to version %s is already running"
-                        .formatted(running.id(), running.version()),
-                "follow it with `davit agents`, or stop it with `davit agents cancel`");
-    }
-
-    private synchronized void start(UpgradeRecord upgrade, boolean afterRestart) {
-        cancelled.set(upgrade.state() == UpgradeRecord.State.CANCELLING);
-        var next =
-                new UpgradeRun(
-                        upgrade,
-                        store,
-                        agents,
-                        fleet,
-                        events,
-                        timer,
-                        epoch,
-                        cancelled,
-                        afterRestart);
-        run = next;
-        thread = Thread.ofVirtual().name("agents-upgrade").start(() -> run(next, upgrade));
-    }
-
-    private void run(UpgradeRun next, UpgradeRecord upgrade) {
+                steps.size(),
+                planned.version());
         try {
-            next.run();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the store says RUNNING: it goes on later
-        } catch (RuntimeException e) {
-            LOG.error("cannot continue agent upgrade {}", upgrade.id(), e);
-            var end =
-                    upgrade.ended(
-                            UpgradeRecord.State.FAILED,
-                            List.of(
-                                    Blocker.of(
-                                            "internal error in the controller: " + e,
-                                            "check the controller's log, then " + AGAIN)),
-                            timer.now());
-            EndRecorder.store(
-                    "agent upgrade " + end.id(), timer, () -> store.save(Actor.controller(), end));
+            operations.start(upgrade);
+        } catch (OperationRefusedException e) {
+            throw new IllegalStateException("cannot start the agent upgrade", e);
         }
+        return new Accepted(planned);
     }
 
-    /** Goes on with what ran when the controller stopped. */
-    public void resume() {
-        store.running().ifPresent(upgrade -> start(upgrade, true));
+    private static Answer join(View running, View planned) {
+        boolean covered =
+                running.targets().containsAll(planned.targets())
+                        && (AgentRollout.intent(running.upgrade()).again()
+                                || !AgentRollout.intent(planned.upgrade()).again());
+        var busy =
+                Blocker.of(
+                        "agent upgrade %s to version %s is already running"
+                                .formatted(running.upgrade().id(), running.version()),
+                        "follow it with `davit agents`, or stop it with `davit agents cancel`");
+        return covered ? new Accepted(running) : new Refused(List.of(busy));
     }
 
-    /** No further host begins; empty if none runs. */
+    /** Starts no further host, also after a restart. Returns empty if no upgrade is running. */
     public synchronized Optional<View> cancel(Actor actor) {
-        var runs = store.running();
-        if (runs.isEmpty()) {
+        String id = running().map(it -> it.upgrade().id()).orElse(null);
+        if (id == null) {
             return Optional.empty();
         }
-        if (runs.get().state() == UpgradeRecord.State.RUNNING) {
-            store.save(actor, runs.get().cancelling());
+        save(
+                actor,
+                "agent-upgrade.cancelling",
+                "",
+                id,
+                transaction ->
+                        transaction
+                                .find(OPERATIONS, id)
+                                .filter(it ->
+                                        !it.state().ended() && !AgentRollout.intent(it).cancelled())
+                                .ifPresent(it -> transaction.put(OPERATIONS, id, cancelled(it))));
+        try {
+            operations.cancel(id);
+        } catch (OperationRefusedException e) {
+            LOG.debug("agent upgrade {} ended before it was cancelled", id, e);
         }
-        cancelled.set(true);
         return newest();
+    }
+
+    private static OperationRecord cancelled(OperationRecord upgrade) {
+        var was = AgentRollout.intent(upgrade);
+        var intent = new Intent.UpgradeAgents(was.version(), was.again(), was.health(), true);
+        return UpgradePlanner.operation(
+                upgrade.id(), intent, upgrade.operator(), upgrade.startedAt());
+    }
+
+    private void save(
+            Actor actor, String method, String request, String id, Consumer<Transaction> work) {
+        changes.make(
+                new Change(actor, method, "agent-upgrade/" + id, request),
+                transaction -> {
+                    work.accept(transaction);
+                    return id;
+                });
     }
 
     @Override
     public boolean mayFetch(HostId from, String sha256) {
-        return store.running().stream()
-                .flatMap(upgrade -> store.hosts(upgrade.id()).stream())
+        return running().stream()
+                .flatMap(upgrade -> upgrade.hosts().stream())
                 .anyMatch(host ->
                         host.state() == HostUpgrade.State.SENT
-                                && host.hostId().equals(from.value())
-                                && host.target().sha256().equals(sha256));
-    }
-
-    @Override
-    public void close() {
-        var running = thread;
-        if (running != null) {
-            running.interrupt();
-            try {
-                running.join(Duration.ofSeconds(30));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
+                                && host.work().hostId().equals(from.value())
+                                && host.work().target().sha256().equals(sha256));
     }
 }

@@ -1,75 +1,66 @@
 package io.davit.controller.cluster.agentupgrade;
 
+import static io.davit.controller.cluster.agentupgrade.AgentRollout.AGAIN;
+
 import io.davit.controller.cluster.status.ClusterCondition;
 import io.davit.controller.cluster.status.Finding;
 import io.davit.controller.cluster.status.Health;
+import io.davit.controller.engine.operation.Cancellation;
+import io.davit.controller.engine.operation.StepRecord;
+import io.davit.controller.engine.operation.StepState;
 import io.davit.controller.engine.ports.Timer;
-import io.davit.controller.engine.ports.Timer.Moment;
+import io.davit.controller.engine.run.OperationFeed;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * What stands before each batch: no operation runs on a cluster whose hosts have been or are to be
- * touched, and none of them does worse than when the upgrade began. Both are waited for, within
- * limits.
+ * Runs the step before each batch, which waits until the clusters run no operation and are as
+ * healthy as before the upgrade. An operation that starts during a batch is safe: a busy agent
+ * defers its upgrade, and an unconfirmed agent runs no steps.
  */
-final class UpgradeGate {
+record UpgradeGate(Fleet fleet, Timer timer, OperationFeed feed, Cancellation cancellation) {
 
-    private static final Duration OPERATION_LIMIT = Duration.ofHours(1);
+    private static final Duration POLL = Duration.ofSeconds(4);
+    static final Duration OPERATION_LIMIT = Duration.ofHours(1);
     private static final Duration HEALTH_LIMIT = Duration.ofMinutes(3);
 
-    private final UpgradeRecord upgrade;
-    private final UpgradeHosts hosts;
-    private final Fleet fleet;
-    private final Timer timer;
+    private record Obstacle(String cause, String remedy, Duration limit) {}
 
-    /** Since when it has not been open. */
-    private Optional<Moment> since = Optional.empty();
-
-    UpgradeGate(UpgradeRecord upgrade, UpgradeHosts hosts, Fleet fleet, Timer timer) {
-        this.upgrade = upgrade;
-        this.hosts = hosts;
-        this.fleet = fleet;
-        this.timer = timer;
+    StepRecord await(StepRecord step, List<String> clusters) throws InterruptedException {
+        var since = timer.moment();
+        while (!cancellation.asked()) {
+            var obstacle = obstacle(clusters).orElse(null);
+            if (obstacle == null) {
+                return step.ended(StepState.UNCHANGED, "", "", List.of(), timer.now());
+            }
+            if (timer.isOver(since, obstacle.limit)) {
+                return step.ended(
+                        StepState.BLOCKED, obstacle.cause, obstacle.remedy, List.of(), timer.now());
+            }
+            feed.says(step.step().id(), obstacle.cause, List.of());
+            timer.sleep(POLL);
+        }
+        return step.skipped("cancelled", timer.now());
     }
 
-    /** Whether it may begin. */
-    sealed interface Answer {}
-
-    record Open() implements Answer {}
-
-    record Wait(String why) implements Answer {}
-
-    record Closed(String why, String remedy) implements Answer {}
-
-    /** Asked again and again, until it is open or closed. */
-    Answer ask(int batch) throws InterruptedException {
-        var touched = new TreeSet<String>();
-        hosts.all().stream()
-                .filter(host -> host.batch() <= batch && !host.cluster().isEmpty())
-                .forEach(host -> touched.add(host.cluster()));
-        if (since.isEmpty()) {
-            since = Optional.of(timer.moment());
-        }
-        for (String cluster : touched) {
+    private Optional<Obstacle> obstacle(List<String> clusters) throws InterruptedException {
+        for (String cluster : clusters) {
             var running = fleet.runningOperation(cluster);
             if (running.isPresent()) {
                 String why =
                         "operation %s is running on cluster %s".formatted(running.get(), cluster);
-                return timer.isOver(since.get(), OPERATION_LIMIT)
-                        ? new Closed(
-                                why,
-                                "when the operation has finished, run `davit agents upgrade` again")
-                        : new Wait(why);
+                String remedy = "when the operation has finished, " + AGAIN;
+                return Optional.of(new Obstacle(why, remedy, OPERATION_LIMIT));
             }
         }
-        for (String cluster : touched) {
+        var baseline = AgentRollout.intent(feed.operation()).health();
+        for (String cluster : clusters) {
             // A new version may render files differently, which shows as drift until the next
             // apply.
             var now = fleet.condition(cluster).map(ClusterCondition::withoutDrift);
-            var before = upgrade.health().getOrDefault(cluster, Health.HEALTHY);
+            var before = Health.valueOf(baseline.getOrDefault(cluster, Health.HEALTHY.name()));
             if (now.isPresent() && now.get().health().isWorseThan(before)) {
                 String why =
                         "cluster %s is now %s, but was %s when the upgrade started: %s"
@@ -78,21 +69,13 @@ final class UpgradeGate {
                                         now.get().health().text(),
                                         before.text(),
                                         firstFindings(now.get()));
-                return timer.isOver(since.get(), HEALTH_LIMIT)
-                        ? new Closed(
-                                why,
-                                "run `davit why "
-                                        + cluster
-                                        + "` and fix the cause, then run `davit agents upgrade`"
-                                        + " again")
-                        : new Wait(why);
+                String remedy = "run `davit why " + cluster + "` and fix the cause, then " + AGAIN;
+                return Optional.of(new Obstacle(why, remedy, HEALTH_LIMIT));
             }
         }
-        since = Optional.empty();
-        return new Open();
+        return Optional.empty();
     }
 
-    /** The first of what is wrong, in one line. */
     private static String firstFindings(ClusterCondition condition) {
         int more = condition.findings().size() - 3;
         return condition.findings().stream()

@@ -1,7 +1,8 @@
 package io.davit.controller.cluster.agentupgrade;
 
+import static java.util.Objects.requireNonNull;
+
 import io.davit.common.DavitVersion;
-import io.davit.common.HostId;
 import io.davit.controller.cluster.agentupgrade.AgentUpgrades.Accepted;
 import io.davit.controller.cluster.agentupgrade.AgentUpgrades.Answer;
 import io.davit.controller.cluster.agentupgrade.AgentUpgrades.NothingToDo;
@@ -9,52 +10,44 @@ import io.davit.controller.cluster.agentupgrade.AgentUpgrades.Refused;
 import io.davit.controller.cluster.agentupgrade.AgentUpgrades.Request;
 import io.davit.controller.cluster.agentupgrade.AgentUpgrades.View;
 import io.davit.controller.cluster.status.ClusterCondition;
-import io.davit.controller.cluster.status.Health;
+import io.davit.controller.engine.operation.Envelope;
+import io.davit.controller.engine.operation.OperationRecord;
+import io.davit.controller.engine.operation.StepRecord;
+import io.davit.controller.engine.operation.StepState;
 import io.davit.controller.engine.ports.Timer;
 import io.davit.controller.fleet.session.AgentBuilds;
 import io.davit.controller.fleet.session.AgentBuilds.RunningAgent;
+import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.FleetWork.AwaitClusters;
+import io.davit.controller.plan.step.FleetWork.Baseline;
+import io.davit.controller.plan.step.FleetWork.Build;
+import io.davit.controller.plan.step.FleetWork.UpgradeAgent;
+import io.davit.controller.plan.step.Intent;
+import io.davit.controller.plan.step.Reason;
+import io.davit.controller.plan.step.Step;
 import io.davit.controller.security.audit.Actor;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
-/**
- * Says what an upgrade of agents would do: which hosts get which build, in which order, or all that
- * is in the way. Changes nothing.
- */
-final class UpgradePlanner {
+/** Plans an agent upgrade: which hosts get which build, and in which order. Changes nothing. */
+record UpgradePlanner(
+        AgentPackages packages,
+        AgentBuilds agents,
+        Fleet fleet,
+        Timer timer,
+        String controllerVersion,
+        Supplier<String> ids) {
 
-    private final AgentPackages packages;
-    private final AgentBuilds agents;
-    private final Fleet fleet;
-    private final Timer timer;
-    private final String controllerVersion;
-    private final Supplier<String> ids;
+    private static final Reason ASKED = new Reason(Reason.Why.ASKED, "");
 
-    /**
-     * @param ids of upgrades; they sort by time
-     */
-    UpgradePlanner(
-            AgentPackages packages,
-            AgentBuilds agents,
-            Fleet fleet,
-            Timer timer,
-            String controllerVersion,
-            Supplier<String> ids) {
-        this.packages = packages;
-        this.agents = agents;
-        this.fleet = fleet;
-        this.timer = timer;
-        this.controllerVersion = controllerVersion;
-        this.ids = ids;
-    }
-
-    /** For whoever asks. */
     Answer plan(Actor actor, Request request) throws InterruptedException {
         var refused = new ArrayList<Blocker>();
         var members = members(request.hosts(), refused);
@@ -62,8 +55,7 @@ final class UpgradePlanner {
         if (!refused.isEmpty()) {
             return new Refused(refused);
         }
-        var chosen = new HashMap<HostId, AgentPackage>();
-        var upgraded = new ArrayList<Member>();
+        var upgraded = new LinkedHashMap<Member, Build>();
         var unable = new LinkedHashMap<Member, Blocker>();
         for (Member member : members) {
             var agent = agents.agent(member.id());
@@ -75,18 +67,32 @@ final class UpgradePlanner {
             } else if (agent.isEmpty()
                     || agent.get().onTrial()
                     || !agent.get().build().equals(target.get().build())) {
-                chosen.put(member.id(), target.get());
-                upgraded.add(member);
+                var to = target.get();
+                upgraded.put(
+                        member, new Build(to.version(), to.build(), to.sha256(), to.sizeBytes()));
             }
         }
-        // where all are meant, one that cannot, or says so, holds up nobody else
+        // A host that cannot be upgraded blocks the others only if it was named.
         if (!unable.isEmpty() && (upgraded.isEmpty() || !request.hosts().isEmpty())) {
             unable.forEach((member, why) -> refused.add(why.at(member.shown())));
             return new Refused(refused);
         }
-        return upgraded.isEmpty()
-                ? new NothingToDo()
-                : new Accepted(leavingOut(unable, view(actor, request, upgraded, chosen)));
+        if (upgraded.isEmpty()) {
+            return new NothingToDo();
+        }
+        var intent =
+                new Intent.UpgradeAgents(
+                        upgraded.firstEntry().getValue().version(),
+                        request.again(),
+                        health(upgraded.keySet()),
+                        false);
+        var upgrade = operation(ids.get(), intent, actor.name(), timer.now());
+        return new Accepted(new View(upgrade, HostUpgrade.of(steps(upgraded, unable)), ""));
+    }
+
+    static OperationRecord operation(String id, Intent intent, String operator, Instant start) {
+        var noCluster = new Envelope(0, Map.of(), Set.of(), Set.of());
+        return OperationRecord.start(id, "", 0, noCluster, Approval.of(intent), operator, start);
     }
 
     /** The build for its architecture; any, where that is not known yet. */
@@ -114,55 +120,90 @@ final class UpgradePlanner {
                         + " other hosts with --host");
     }
 
-    /** The same, and these are told in the end like those that are away. */
-    private View leavingOut(Map<Member, Blocker> unable, View view) {
-        var hosts = new ArrayList<>(view.hosts());
-        var last = hosts.getLast();
-        unable.forEach((member, why) ->
-                hosts.add(
-                        HostUpgrade.waiting(member, hosts.size(), last.batch(), last.target())
-                                .ended(
-                                        HostUpgrade.State.AWAY,
-                                        why.cause() + "; " + why.remedy(),
-                                        List.of(),
-                                        timer.now())));
-        return new View(view.upgrade(), hosts, view.waitsFor());
-    }
-
-    private View view(
-            Actor actor, Request request, List<Member> members, Map<HostId, AgentPackage> targets)
-            throws InterruptedException {
-        var hosts = new ArrayList<HostUpgrade>();
-        var health = new HashMap<String, Health>();
-        var batches = Batches.of(members);
+    /** Returns one step per host. The hosts that cannot be upgraded come last, and are left out. */
+    private List<StepRecord> steps(Map<Member, Build> targets, Map<Member, Blocker> unable) {
+        var steps = new ArrayList<StepRecord>();
+        var batches = Batches.of(List.copyOf(targets.keySet()));
         for (int batch = 0; batch < batches.size(); batch++) {
             for (Member member : batches.get(batch)) {
-                var target = Optional.ofNullable(targets.get(member.id())).orElseThrow();
-                var host = HostUpgrade.waiting(member, hosts.size(), batch, target);
-                hosts.add(
-                        agents.agent(member.id())
-                                .map(it -> host.runs(it.version(), it.build()))
-                                .orElse(host));
-                if (!member.cluster().isEmpty() && !health.containsKey(member.cluster())) {
-                    fleet.condition(member.cluster())
-                            .map(ClusterCondition::withoutDrift)
-                            .ifPresent(now -> health.put(member.cluster(), now.health()));
-                }
+                steps.add(step(member, steps.size(), batch, requireNonNull(targets.get(member))));
             }
         }
-        return new View(
-                new UpgradeRecord(
-                        ids.get(),
-                        hosts.getFirst().target().version(),
-                        UpgradeRecord.State.RUNNING,
-                        actor.name(),
-                        request.again(),
-                        health,
-                        timer.now(),
-                        Optional.empty(),
-                        List.of()),
-                hosts,
-                "");
+        var last = (UpgradeAgent) steps.getLast().step().work();
+        unable.forEach((member, why) -> {
+            var step = step(member, steps.size(), last.batch(), last.target());
+            String detail = why.cause() + "; " + why.remedy();
+            steps.add(step.ended(StepState.LEFT_OUT, detail, "", List.of(), timer.now()));
+        });
+        return steps;
+    }
+
+    private StepRecord step(Member host, int position, int batch, Build target) {
+        var from =
+                agents.agent(host.id())
+                        .map(it -> new Baseline(it.version(), it.build(), List.of(), 0))
+                        .orElse(new Baseline("", "", List.of(), 0));
+        var work =
+                new UpgradeAgent(
+                        host.id().value(),
+                        host.shown(),
+                        host.cluster(),
+                        position,
+                        batch,
+                        target,
+                        from);
+        // The step names no host, because hosts with equal hostnames would share a queue.
+        var step = Step.of("agent/" + position, work, ASKED, AgentSwitch.DEADLINE);
+        return StepRecord.waiting(step.about("", "agent"));
+    }
+
+    /**
+     * Adds a gate before each batch that has waiting hosts. The first gate depends on all hosts
+     * that have started, so a resumed upgrade finishes those before it starts another.
+     */
+    static List<StepRecord> withGates(List<HostUpgrade> hosts) {
+        var plan = new ArrayList<StepRecord>();
+        var previous = new ArrayList<String>();
+        hosts.stream()
+                .filter(host -> host.state() != HostUpgrade.State.WAITING)
+                .forEach(host -> previous.add(host.step().step().id()));
+        int gated = -1;
+        for (HostUpgrade host : hosts) {
+            if (host.state() != HostUpgrade.State.WAITING) {
+                plan.add(host.step().withoutDependencies());
+                continue;
+            }
+            if (host.work().batch() != gated) {
+                gated = host.work().batch();
+                plan.add(StepRecord.waiting(gate(hosts, gated).after(previous)));
+                previous.clear();
+            }
+            plan.add(StepRecord.waiting(host.step().step().after(List.of("gate/" + gated))));
+            previous.add(host.step().step().id());
+        }
+        return plan;
+    }
+
+    /** Returns a step that checks the clusters of this batch and of all earlier batches. */
+    private static Step gate(List<HostUpgrade> hosts, int batch) {
+        var clusters =
+                hosts.stream()
+                        .filter(it -> it.work().batch() <= batch && !it.work().cluster().isEmpty())
+                        .map(it -> it.work().cluster());
+        var work = new AwaitClusters(clusters.distinct().sorted().toList());
+        return Step.of("gate/" + batch, work, ASKED, UpgradeGate.OPERATION_LIMIT);
+    }
+
+    private Map<String, String> health(Set<Member> members) throws InterruptedException {
+        var health = new HashMap<String, String>();
+        for (Member member : members) {
+            if (!member.cluster().isEmpty() && !health.containsKey(member.cluster())) {
+                fleet.condition(member.cluster())
+                        .map(ClusterCondition::withoutDrift)
+                        .ifPresent(now -> health.put(member.cluster(), now.health().name()));
+            }
+        }
+        return health;
     }
 
     private List<Member> members(List<String> names, List<Blocker> refused) {
@@ -195,7 +236,7 @@ final class UpgradePlanner {
         return name.equals(member.shown())
                 || name.equals(member.name())
                 || name.equals(member.hostname())
-                || name.length() >= 6 && member.id().value().startsWith(name);
+                || (name.length() >= 6 && member.id().value().startsWith(name));
     }
 
     /** By architecture. */

@@ -134,7 +134,7 @@ public record Envelope(
                     rotate.excludedHosts().keySet().stream().map(HostId::value).toList();
             case AgentWork.RunAction action when step.effect() == Effect.DESTROY ->
                     List.of(action.args().getOrDefault("uid", ""));
-            case AgentWork _, ControllerWork _ -> List.of();
+            default -> List.of();
         };
     }
 }

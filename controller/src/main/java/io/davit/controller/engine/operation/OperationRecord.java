@@ -9,10 +9,12 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * An operation as it is stored. Its steps are stored beside it, one by one.
  *
+ * @param cluster empty if the operation does not belong to one cluster
  * @param round how often it has planned; stored before a step of that plan is sent, so that a step
  *     and its round name one sending and agents can tell it from an earlier one
  * @param operator who asked for it
@@ -115,6 +117,11 @@ public record OperationRecord(
         return SECOND.format(now.isAfter(earliest) ? now : earliest)
                 + "-"
                 + Digests.sha256Hex(id + "/" + round).substring(0, 4);
+    }
+
+    /** Returns whether the operation belongs to one of these clusters. */
+    public boolean isOn(Predicate<String> clusters) {
+        return !cluster.isEmpty() && clusters.test(cluster);
     }
 
     /** When it ended or paused; after all others while it runs. */

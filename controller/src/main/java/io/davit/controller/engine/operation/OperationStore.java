@@ -19,6 +19,14 @@ public interface OperationStore {
     /** In the order of the plan. */
     List<StepRecord> steps(String operationId);
 
-    /** Newest first; of all clusters when the name is empty. */
-    List<OperationRecord> list(String cluster, int limit);
+    /** Returns all operations, newest first, including those without a cluster. */
+    List<OperationRecord> all();
+
+    /** Returns the operations of a cluster, or of all clusters for an empty name, newest first. */
+    default List<OperationRecord> list(String cluster, int limit) {
+        return all().stream()
+                .filter(it -> it.isOn(name -> cluster.isEmpty() || name.equals(cluster)))
+                .limit(limit)
+                .toList();
+    }
 }

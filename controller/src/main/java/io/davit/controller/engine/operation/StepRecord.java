@@ -47,6 +47,16 @@ public record StepRecord(
         return new StepRecord(step, state, what, remedy, startedAt, endedAt, attempt, lines);
     }
 
+    /** Returns a copy for a new plan, which no longer has the steps that this one waited for. */
+    public StepRecord withoutDependencies() {
+        var free = step.after(List.of());
+        return new StepRecord(free, state, detail, remedy, startedAt, endedAt, attempt, logLines);
+    }
+
+    public StepRecord skipped(String why, Instant now) {
+        return ended(StepState.SKIPPED, why, "", List.of(), now);
+    }
+
     public StepRecord ended(
             StepState how, String why, String what, List<String> lines, Instant now) {
         return new StepRecord(step, how, why, what, startedAt, Optional.of(now), attempt, lines);

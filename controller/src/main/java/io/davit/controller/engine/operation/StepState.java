@@ -12,10 +12,12 @@ public enum StepState {
     /** Contact was lost while it was sent or ran. */
     UNKNOWN,
     /** A step before it on its host, or one it depends on, did not end well. */
-    SKIPPED;
+    SKIPPED,
+    /** The step cannot run on its host, and the operation continues without that host. */
+    LEFT_OUT;
 
-    /** It was done, or was so already. */
+    /** Returns whether the steps that depend on this one may run. */
     public boolean well() {
-        return this == UNCHANGED || this == CHANGED;
+        return this == UNCHANGED || this == CHANGED || this == LEFT_OUT;
     }
 }

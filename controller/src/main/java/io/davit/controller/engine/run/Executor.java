@@ -24,6 +24,7 @@ import io.davit.controller.plan.step.ControllerWork.Pause;
 import io.davit.controller.plan.step.Plan;
 import io.davit.controller.plan.step.Step;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs an operation, level-triggered: it never resumes from memory.
+ * Runs an operation on a cluster, level-triggered: it never resumes from memory.
  *
  * <ol>
  *   <li>Observe and plan.
@@ -47,7 +48,7 @@ import java.util.Optional;
  *
  * Losing the controller at any point is the same as beginning anew.
  */
-public final class Executor {
+public final class Executor implements Workflow {
 
     private static final int STALLED_ROUNDS = 6;
     private static final int REPEATS = 2;
@@ -98,12 +99,14 @@ public final class Executor {
         return services.timer();
     }
 
-    /**
-     * Runs until it ends or parks; the record is stored by then.
-     *
-     * @param afterRestart the controller has just started: hosts are given time to come back
-     */
-    OperationRecord run(OperationFeed feed, Cancellation cancellation, boolean afterRestart)
+    @Override
+    public OperationRecord aborted(OperationRecord operation, String cause, Instant now) {
+        var why = Blocker.of(cause, "check the controller's log, then resume the operation");
+        return operation.ended(OperationState.NEEDS_ATTENTION, List.of(why), List.of(), now);
+    }
+
+    @Override
+    public OperationRecord run(OperationFeed feed, Cancellation cancellation, boolean afterRestart)
             throws InterruptedException {
         var returning = new ReturningHosts(agents, afterRestart);
         long sequence = services.epoch().nextOperationSequence();
@@ -146,7 +149,7 @@ public final class Executor {
             var round = feed.operation().nextRound();
             feed.planned(round, plan.steps().stream().map(step -> named(step, round)).toList());
             storePendingPause(feed);
-            new GraphRun(plan, cluster, feed, services, cancellation, sequence).run();
+            new ClusterSteps(cluster, feed, services, cancellation, sequence).run();
             storePendingPause(feed);
 
             var steps = feed.steps();

@@ -2,7 +2,6 @@ package io.davit.controller.engine.run;
 
 import io.davit.controller.plan.material.Content;
 import io.davit.controller.plan.step.AgentWork.WriteFile;
-import io.davit.controller.plan.step.Plan;
 import io.davit.controller.plan.step.Step;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,9 +19,9 @@ final class HostQueues {
     private HostQueues() {}
 
     /** Steps by host name, or by their own id where they belong to no host, in the plan's order. */
-    static Map<String, List<Step>> of(Plan plan) {
+    static Map<String, List<Step>> of(List<Step> steps) {
         var queues = new LinkedHashMap<String, List<Step>>();
-        for (Step step : plan.steps()) {
+        for (Step step : steps) {
             String queue = step.host().isEmpty() ? "/" + step.id() : step.host();
             queues.computeIfAbsent(queue, _ -> new ArrayList<>()).add(step);
         }

@@ -16,7 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * The state of one running operation: stored before it is told, and told to everybody who watches
  * in the same order.
  */
-final class OperationFeed {
+public final class OperationFeed {
 
     private final OperationStore store;
     private final Map<String, StepRecord> steps = new LinkedHashMap<>();
@@ -29,11 +29,11 @@ final class OperationFeed {
         store.steps(operation.id()).forEach(step -> steps.put(step.step().id(), step));
     }
 
-    OperationRecord operation() {
+    public OperationRecord operation() {
         return operation;
     }
 
-    synchronized List<StepRecord> steps() {
+    public synchronized List<StepRecord> steps() {
         return List.copyOf(steps.values());
     }
 
@@ -57,10 +57,15 @@ final class OperationFeed {
     /** A new plan. */
     synchronized void planned(OperationRecord next, List<Step> plan) {
         operation = next;
-        steps.clear();
-        plan.forEach(step -> steps.put(step.id(), StepRecord.waiting(step)));
         store.save(next);
-        store.saveSteps(next.id(), steps());
+        planned(plan.stream().map(StepRecord::waiting).toList());
+    }
+
+    /** Replaces the plan with one whose steps may already have started or ended. */
+    public synchronized void planned(List<StepRecord> plan) {
+        steps.clear();
+        plan.forEach(step -> steps.put(step.step().id(), step));
+        store.saveSteps(operation.id(), plan);
         tell(l -> l.snapshot(operation, steps()), listeners);
     }
 
@@ -71,7 +76,7 @@ final class OperationFeed {
     }
 
     /** A step has a new state. */
-    synchronized void moved(StepRecord step) {
+    public synchronized void moved(StepRecord step) {
         steps.put(step.step().id(), step);
         store.saveStep(operation.id(), step);
         tell(l -> l.step(step), listeners);
@@ -81,13 +86,13 @@ final class OperationFeed {
     }
 
     /** A step says something; its state stays, and nothing is stored. */
-    synchronized void says(String stepId, String what, List<String> logLines) {
+    public synchronized void says(String stepId, String what, List<String> logLines) {
         var step = step(stepId).saying(what, logLines);
         steps.put(stepId, step);
         tell(l -> l.step(step), listeners);
     }
 
-    synchronized OperationRecord ended(OperationRecord next) {
+    public synchronized OperationRecord ended(OperationRecord next) {
         operation = next;
         store.save(next);
         tell(l -> l.ended(operation, steps()), listeners);

@@ -9,24 +9,29 @@ import io.davit.controller.engine.operation.OperationStore;
 import io.davit.controller.engine.operation.StepRecord;
 import io.davit.controller.engine.operation.StepState;
 import io.davit.controller.fleet.session.Agents;
-import io.davit.controller.plan.step.Blocker;
+import io.davit.controller.plan.step.Intent;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The operations of this controller: at most one runs per cluster, each on a thread of its own.
- * After a start of the controller {@link #resumeAll} runs on with those that ran.
+ * Starts, resumes and stops operations, each on its own thread. At most one runs per cluster, and
+ * at most one without a cluster. {@link #resumeAll} continues them after a controller restart.
  */
 public final class Operations implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Operations.class);
 
+    private static final Duration STORE_RETRY = Duration.ofSeconds(5);
+
     private final Executor executor;
+    private final Map<Class<? extends Intent>, Workflow> workflows = new ConcurrentHashMap<>();
     private final OperationStore store;
     private final Agents agents;
     private final Map<String, Running> byCluster = new HashMap<>();
@@ -35,6 +40,11 @@ public final class Operations implements AutoCloseable {
         this.executor = executor;
         this.store = store;
         this.agents = agents;
+    }
+
+    /** Runs the operations that have this intent with this workflow instead of the executor. */
+    public void register(Class<? extends Intent> intent, Workflow workflow) {
+        workflows.put(intent, workflow);
     }
 
     private record Running(OperationFeed feed, Cancellation cancellation, Thread thread) {}
@@ -84,8 +94,10 @@ public final class Operations implements AutoCloseable {
     }
 
     private void run(OperationFeed feed, Cancellation cancellation, boolean afterRestart) {
+        var intent = feed.operation().approval().intent();
+        var workflow = workflows.getOrDefault(intent.getClass(), executor);
         try {
-            executor.run(feed, cancellation, afterRestart);
+            workflow.run(feed, cancellation, afterRestart);
         } catch (InterruptedException e) {
             Thread.currentThread()
                     .interrupt(); // the controller stops; the store says RUNNING, so it runs on
@@ -93,7 +105,8 @@ public final class Operations implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.error(
                     "operation {} stopped because of an internal error", feed.operation().id(), e);
-            endFailed(feed, e);
+            String cause = "internal error in the controller: " + e;
+            storeEnd(feed, workflow.aborted(feed.operation(), cause, executor.timer().now()));
         } finally {
             synchronized (this) {
                 byCluster.computeIfPresent(
@@ -103,25 +116,26 @@ public final class Operations implements AutoCloseable {
         }
     }
 
-    /** An operation that runs only in the store would hold up its cluster. */
-    private void endFailed(OperationFeed feed, RuntimeException why) {
-        var end =
-                feed.operation()
-                        .ended(
-                                OperationState.NEEDS_ATTENTION,
-                                List.of(
-                                        Blocker.of(
-                                                "internal error in the controller: " + why,
-                                                "check the controller's log, then resume the"
-                                                        + " operation")),
-                                List.of(),
-                                executor.timer().now());
-        EndRecorder.store("operation " + end.id(), executor.timer(), () -> feed.ended(end));
+    /** Retries, for example on a full disk: an operation stored as running blocks all others. */
+    private void storeEnd(OperationFeed feed, OperationRecord end) {
+        while (!Thread.currentThread().isInterrupted()) {
+            try {
+                feed.ended(end);
+                return;
+            } catch (RuntimeException e) {
+                LOG.error("cannot store the result of operation {}; retrying", end.id(), e);
+            }
+            try {
+                executor.timer().sleep(STORE_RETRY);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /** Runs on with everything that ran when the controller stopped. */
     public void resumeAll() throws OperationRefusedException {
-        for (OperationRecord operation : store.list("", Integer.MAX_VALUE)) {
+        for (OperationRecord operation : store.all()) {
             if (operation.state() == OperationState.RUNNING
                     && running(operation.cluster()).isEmpty()) {
                 start(operation, new Cancellation(), true);
@@ -331,7 +345,7 @@ public final class Operations implements AutoCloseable {
         threads.forEach(Thread::interrupt);
         for (Thread thread : threads) {
             try {
-                thread.join(java.time.Duration.ofSeconds(30));
+                thread.join(Duration.ofSeconds(30));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;

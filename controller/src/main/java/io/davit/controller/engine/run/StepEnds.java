@@ -1,6 +1,5 @@
 package io.davit.controller.engine.run;
 
-import io.davit.controller.plan.step.Plan;
 import io.davit.controller.plan.step.Step;
 import java.util.HashMap;
 import java.util.List;
@@ -17,8 +16,8 @@ final class StepEnds {
     /** One for each step: whoever waits is woken by that step alone. */
     private final Map<String, CountDownLatch> open = new HashMap<>();
 
-    StepEnds(Plan plan) {
-        plan.steps().forEach(step -> open.put(step.id(), new CountDownLatch(1)));
+    StepEnds(List<Step> steps) {
+        steps.forEach(step -> open.put(step.id(), new CountDownLatch(1)));
     }
 
     /** The first end counts. */

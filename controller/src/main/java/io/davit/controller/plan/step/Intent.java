@@ -77,6 +77,23 @@ public sealed interface Intent {
     }
 
     /**
+     * Upgrades agents across clusters and unassigned hosts. The operation has no cluster.
+     *
+     * @param again also install a build that a host has rolled back before
+     * @param health the name of each cluster's {@code Health} at the start
+     * @param cancelled an operator has cancelled the upgrade, and only started hosts finish
+     */
+    @Kind("UpgradeAgents")
+    record UpgradeAgents(
+            String version, boolean again, Map<String, String> health, boolean cancelled)
+            implements Intent {
+
+        public UpgradeAgents {
+            health = Collections.unmodifiableSortedMap(new TreeMap<>(health));
+        }
+    }
+
+    /**
      * Takes an etcd snapshot.
      *
      * @param name the name of the snapshot, which is also the ID of the operation

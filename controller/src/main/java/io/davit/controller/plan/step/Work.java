@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * What a step does: something an agent does on its host, or something the controller does itself.
  */
-public sealed interface Work permits AgentWork, ControllerWork {
+public sealed interface Work permits AgentWork, ControllerWork, FleetWork {
 
     /** As stored and shown: "WriteFile". */
     default String kind() {

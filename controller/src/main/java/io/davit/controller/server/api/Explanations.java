@@ -94,7 +94,7 @@ final class Explanations {
      * @return empty if nothing has that name
      */
     Optional<WhyResponse> of(String subject, Predicate<String> seen) throws InterruptedException {
-        var operation = operations.find(subject).filter(it -> seen.test(it.cluster()));
+        var operation = operations.find(subject).filter(it -> it.isOn(seen));
         if (operation.isPresent()) {
             return Optional.of(operation(operation.get()));
         }

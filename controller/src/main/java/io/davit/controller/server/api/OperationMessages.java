@@ -85,7 +85,7 @@ public final class OperationMessages {
             case BLOCKED -> StepState.STEP_STATE_BLOCKED;
             case FAILED -> StepState.STEP_STATE_FAILED;
             case UNKNOWN -> StepState.STEP_STATE_UNKNOWN;
-            case SKIPPED -> StepState.STEP_STATE_SKIPPED;
+            case SKIPPED, LEFT_OUT -> StepState.STEP_STATE_SKIPPED;
         };
     }
 }

@@ -177,7 +177,7 @@ public final class OperationsService extends OperationsGrpc.OperationsImplBase {
 
     private String require(String id) throws OperationRefusedException {
         if (!OPERATION_ID.matcher(id).matches()
-                || store.find(id).filter(it -> Peer.current().sees(it.cluster())).isEmpty()) {
+                || store.find(id).filter(it -> it.isOn(Peer.current()::sees)).isEmpty()) {
             var known = seen("", Integer.MAX_VALUE).stream().map(OperationRecord::id).toList();
             throw Answers.refusal(
                     Status.NOT_FOUND,

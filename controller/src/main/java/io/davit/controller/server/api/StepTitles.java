@@ -5,6 +5,7 @@ import io.davit.controller.plan.step.AgentWork;
 import io.davit.controller.plan.step.AgentWork.Desired;
 import io.davit.controller.plan.step.ControllerWork;
 import io.davit.controller.plan.step.EtcdState;
+import io.davit.controller.plan.step.FleetWork;
 import io.davit.controller.plan.step.Step;
 import java.util.List;
 
@@ -17,6 +18,7 @@ final class StepTitles {
         return switch (step.work()) {
             case AgentWork work -> onHost(step, work);
             case ControllerWork work -> onController(step, work);
+            case FleetWork work -> work.what();
         };
     }
 

@@ -7,6 +7,7 @@ import io.davit.controller.security.access.Answers;
 import io.davit.proto.operator.v1.AgentPackage;
 import io.davit.proto.operator.v1.AgentsUpgrade;
 import io.davit.proto.operator.v1.UpgradedHost;
+import java.util.Locale;
 
 /** Upgrades as operators are told of them. */
 public final class UpgradeMessages {
@@ -18,15 +19,8 @@ public final class UpgradeMessages {
         var message =
                 AgentsUpgrade.newBuilder()
                         .setId(upgrade.id())
-                        .setVersion(upgrade.version())
-                        .setState(
-                                switch (upgrade.state()) {
-                                    case RUNNING, CANCELLING -> "running";
-                                    case DONE -> "done";
-                                    case FAILED -> "failed";
-                                    case INCOMPLETE -> "incomplete";
-                                    case CANCELLED -> "cancelled";
-                                })
+                        .setVersion(view.version())
+                        .setState(upgrade.state().name().toLowerCase(Locale.ROOT))
                         .setOperator(upgrade.operator())
                         .setStartedAt(Answers.timestamp(upgrade.startedAt()))
                         .setWaitsFor(view.waitsFor());
@@ -37,14 +31,15 @@ public final class UpgradeMessages {
     }
 
     private static UpgradedHost host(HostUpgrade host) {
+        var work = host.work();
         var message =
                 UpgradedHost.newBuilder()
-                        .setHostId(host.hostId())
-                        .setName(host.name())
-                        .setBatch(host.batch() + 1)
-                        .setFromVersion(host.fromVersion())
-                        .setFromBuild(host.fromBuild())
-                        .setToBuild(host.target().build())
+                        .setHostId(work.hostId())
+                        .setName(work.name())
+                        .setBatch(work.batch() + 1)
+                        .setFromVersion(work.from().version())
+                        .setFromBuild(work.from().build())
+                        .setToBuild(work.target().build())
                         .setState(
                                 switch (host.state()) {
                                     case WAITING -> "waiting";
@@ -55,10 +50,10 @@ public final class UpgradeMessages {
                                     case LOST -> "lost";
                                     case AWAY -> "away";
                                 })
-                        .setDetail(host.detail())
-                        .addAllLogLines(host.logLines());
-        host.startedAt().map(Answers::timestamp).ifPresent(message::setStartedAt);
-        host.endedAt().map(Answers::timestamp).ifPresent(message::setEndedAt);
+                        .setDetail(host.step().detail())
+                        .addAllLogLines(host.step().logLines());
+        host.step().startedAt().map(Answers::timestamp).ifPresent(message::setStartedAt);
+        host.step().endedAt().map(Answers::timestamp).ifPresent(message::setEndedAt);
         return message.build();
     }
 

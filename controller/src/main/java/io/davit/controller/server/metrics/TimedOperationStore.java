@@ -37,7 +37,7 @@ public record TimedOperationStore(OperationStore store, ActivityMetrics metrics)
     }
 
     @Override
-    public List<OperationRecord> list(String cluster, int limit) {
-        return store.list(cluster, limit);
+    public List<OperationRecord> all() {
+        return store.all();
     }
 }

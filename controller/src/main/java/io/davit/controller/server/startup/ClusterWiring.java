@@ -6,11 +6,10 @@ import io.davit.controller.artifact.releases.VersionConcerns;
 import io.davit.controller.cluster.accepted.Acceptance;
 import io.davit.controller.cluster.accepted.AcceptedClusters;
 import io.davit.controller.cluster.accepted.ImportedVersions;
-import io.davit.controller.cluster.accepted.StoredOperations;
 import io.davit.controller.cluster.accepted.StoredPoolMembers;
+import io.davit.controller.cluster.agentupgrade.AgentRollout;
 import io.davit.controller.cluster.agentupgrade.AgentUpgrades;
 import io.davit.controller.cluster.agentupgrade.UpgradeFleet;
-import io.davit.controller.cluster.agentupgrade.UpgradeRecord;
 import io.davit.controller.cluster.change.ClusterLifecycle;
 import io.davit.controller.cluster.change.ClusterVersions;
 import io.davit.controller.cluster.change.DesiredClusters;
@@ -34,7 +33,6 @@ import io.davit.controller.model.spec.SpecReader;
 import io.davit.controller.server.api.AgentVersions;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Builds the services that change clusters and report their status, and the reconcilers. */
 final class ClusterWiring {
@@ -62,7 +60,8 @@ final class ClusterWiring {
         var timer = new SystemTimer(clock);
         var clusters = stored.clusters();
         var operations = stored.operations();
-        var ids = operationIds(base, operations);
+        var usedIds = operations.all().stream().map(OperationRecord::id).toList();
+        var ids = new OperationIds(clock, base.random(), usedIds);
 
         var imported = new ImportedVersions(base.releases());
         k3s =
@@ -115,14 +114,11 @@ final class ClusterWiring {
         agentVersions = new AgentVersions(fleet, agents, base.agentPackages(), Version.current());
         upgrades =
                 new AgentUpgrades(
+                        new AgentRollout(agents, fleet, events, timer, base.epoch().number()),
                         base.agentPackages(),
-                        agents,
-                        fleet,
+                        execution.operations(),
+                        operations,
                         base.changes(),
-                        base.store(),
-                        events,
-                        timer,
-                        base.epoch().number(),
                         Version.current(),
                         ids::next);
 
@@ -146,13 +142,6 @@ final class ClusterWiring {
         reconcilers.global("versions", _ -> Optional.of(refreshVersions(clusters)));
     }
 
-    /** New IDs sort after those of all stored operations and agent upgrades. */
-    private static OperationIds operationIds(Foundation base, StoredOperations operations) {
-        var stored = operations.list("", Integer.MAX_VALUE).stream().map(OperationRecord::id);
-        var ids = Stream.concat(stored, UpgradeRecord.ids(base.records()).stream()).toList();
-        return new OperationIds(base.clock(), base.random(), ids);
-    }
-
     private Duration refreshVersions(AcceptedClusters clusters) throws InterruptedException {
         if (!clusters.all().isEmpty()) {
             versions.refresh();
@@ -163,12 +152,10 @@ final class ClusterWiring {
     void start() {
         PoolJoinReconciler.resetAttempts(members);
         upkeep.start(reconcilers);
-        upgrades.resume();
         reconcilers.queue().start();
     }
 
     void stop() {
         reconcilers.queue().close();
-        upgrades.close();
     }
 }

@@ -21,6 +21,8 @@ public interface Documents {
     /** Stores a document, replacing any that has this id. */
     void put(String table, String id, ObjectNode content);
 
+    void remove(String table, String id);
+
     /** Moves all documents to a table with another name. */
     void renameTable(String from, String to);
 

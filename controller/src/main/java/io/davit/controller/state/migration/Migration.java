@@ -11,7 +11,7 @@ public interface Migration {
      * has been released is never changed or removed.
      */
     static List<Migration> all() {
-        return List.of(new ToFormat2(), new ToFormat3(), new ToFormat4());
+        return List.of(new ToFormat2(), new ToFormat3(), new ToFormat4(), new ToFormat5());
     }
 
     /**

@@ -72,6 +72,11 @@ final class SqliteDocuments implements Documents {
     }
 
     @Override
+    public void remove(String table, String id) {
+        run("DELETE FROM document WHERE key = ?", table + "/" + id);
+    }
+
+    @Override
     public void renameTable(String from, String to) {
         run(
                 "UPDATE document SET key = ? || substr(key, ?) WHERE key > ? AND key < ?",

@@ -6,9 +6,13 @@ import static org.awaitility.Awaitility.await;
 import io.davit.common.HostId;
 import io.davit.common.Secret;
 import io.davit.controller.Specs;
+import io.davit.controller.cluster.accepted.StoredOperations;
 import io.davit.controller.cluster.agentupgrade.AgentUpgrades.Request;
 import io.davit.controller.cluster.status.ClusterCondition;
 import io.davit.controller.cluster.status.TestReadings;
+import io.davit.controller.engine.operation.OperationState;
+import io.davit.controller.engine.run.ExecutorBench;
+import io.davit.controller.engine.run.Operations;
 import io.davit.controller.fleet.health.EventLog;
 import io.davit.controller.fleet.session.AgentBuilds;
 import io.davit.controller.model.spec.Role;
@@ -43,6 +47,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Upgrades of a simulated fleet: order, gate, the stop at the first failure, and restarts. */
 class AgentUpgradesTest {
@@ -61,6 +66,7 @@ class AgentUpgradesTest {
     private final AtomicInteger ids = new AtomicInteger();
     private final Changes changes = new Changes(store, Secret.of(new byte[32]), Clock.systemUTC());
     private @Nullable AgentUpgrades made;
+    private @Nullable Operations engine;
 
     /** Members, and clusters that do as a test says. */
     private static final class TestFleet implements Fleet {
@@ -141,19 +147,18 @@ class AgentUpgradesTest {
     }
 
     private AgentUpgrades begun(long epoch) {
+        var stored = new StoredOperations(changes, store);
+        engine = new ExecutorBench(Specs.small(), 1).operationsOn(stored);
         return new AgentUpgrades(
+                new AgentRollout(agents, fleet, events, timer, epoch),
                 new AgentPackages(
                         directory.resolve("own"),
                         directory.resolve("imported"),
                         changes,
                         new Records(store)),
-                agents,
-                fleet,
+                engine,
+                stored,
                 changes,
-                store,
-                events,
-                timer,
-                epoch,
                 "0.2.0",
                 () -> "u" + ids.incrementAndGet());
     }
@@ -162,9 +167,13 @@ class AgentUpgradesTest {
         return Objects.requireNonNull(made);
     }
 
+    private Operations engine() {
+        return Objects.requireNonNull(engine);
+    }
+
     @AfterEach
     void stop() {
-        upgrades().close();
+        engine().close();
     }
 
     private void host(String name, String cluster, Role... roles) {
@@ -210,7 +219,7 @@ class AgentUpgradesTest {
 
     private HostUpgrade of(String name) {
         return upgrades().newest().orElseThrow().hosts().stream()
-                .filter(host -> host.hostId().equals(id(name).value()))
+                .filter(host -> host.work().hostId().equals(id(name).value()))
                 .findFirst()
                 .orElseThrow();
     }
@@ -224,7 +233,7 @@ class AgentUpgradesTest {
     @Test
     void aWholeFleetGetsTheBuildInOrder() throws Exception {
         begin();
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.DONE);
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.DONE);
         assertThat(replaced()).containsExactly("free", "w1", "w2", "s1", "e1");
         assertThat(fleet.members.keySet())
                 .allSatisfy(name -> assertThat(build(name)).isEqualTo(NEXT.build()));
@@ -242,11 +251,9 @@ class AgentUpgradesTest {
                         Behaviour.SICK)) {
             agents.behave(NEXT.build(), bad);
             begin();
-            assertThat(ended().upgrade().state())
-                    .as("%s", bad)
-                    .isEqualTo(UpgradeRecord.State.FAILED);
+            assertThat(ended().upgrade().state()).as("%s", bad).isEqualTo(OperationState.FAILED);
             assertThat(of("free").state()).as("%s", bad).isEqualTo(HostUpgrade.State.RETURNED);
-            assertThat(of("free").logLines()).containsExactly("its last words");
+            assertThat(of("free").step().logLines()).containsExactly("its last words");
             assertThat(of("w1").state()).isEqualTo(HostUpgrade.State.WAITING);
             assertThat(fleet.members.keySet())
                     .allSatisfy(name -> assertThat(build(name)).isEqualTo(OLD));
@@ -273,7 +280,7 @@ class AgentUpgradesTest {
         assertThat(build("w1")).isEqualTo(NEXT.build());
         agents.behave(NEXT.build(), Behaviour.GOOD);
         begin();
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.DONE);
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.DONE);
         assertThat(replaced()).containsExactly("w1", "free", "free", "w2", "s1", "e1");
     }
 
@@ -281,7 +288,7 @@ class AgentUpgradesTest {
     void aHostThatIsAwayIsLeftOutAndTold() throws Exception {
         agents.connected(id("w1"), false);
         begin();
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.INCOMPLETE);
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.INCOMPLETE);
         assertThat(build("w1")).isEqualTo(OLD);
         assertThat(build("e1")).isEqualTo(NEXT.build());
         assertThat(upgrades().newest().orElseThrow().upgrade().causes().getFirst().host())
@@ -295,7 +302,7 @@ class AgentUpgradesTest {
         assertThat(begin("w1")).isInstanceOf(AgentUpgrades.Refused.class);
 
         begin();
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.INCOMPLETE);
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.INCOMPLETE);
         assertThat(replaced()).containsExactly("free", "w2", "s1", "e1");
         assertThat(causes())
                 .singleElement()
@@ -309,7 +316,7 @@ class AgentUpgradesTest {
     void aHostWithAStepInHandIsAskedAgainLater() throws Exception {
         agents.busy(id("w1"), Duration.ofSeconds(40));
         begin("w1");
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.DONE);
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.DONE);
         assertThat(build("w1")).isEqualTo(NEXT.build());
     }
 
@@ -317,7 +324,7 @@ class AgentUpgradesTest {
     void anAgentThatDoesNotAnswerIsToldAndEndsIt() throws Exception {
         agents.deaf(id("w1"));
         begin("w1");
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.FAILED);
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.FAILED);
         assertThat(causes().getFirst()).contains("does not respond");
     }
 
@@ -325,12 +332,12 @@ class AgentUpgradesTest {
     void anAgentThatSaysSomethingNewForEverEndsIt() throws Exception {
         agents.talksForEver(id("w1"));
         begin("w1");
-        await().until(() -> of("w1").detail().startsWith("still at it"));
+        await().until(() -> of("w1").step().detail().startsWith("still at it"));
         upgrades().cancel(ANNA);
-        timer.sleep(Duration.ofMinutes(HostOrders.LONGEST_MINUTES));
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.CANCELLED);
+        timer.sleep(AgentSwitch.DEADLINE);
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.CANCELLED);
         assertThat(of("w1").state()).isEqualTo(HostUpgrade.State.LOST);
-        assertThat(of("w1").detail()).contains("45 minutes; last status: still at it");
+        assertThat(of("w1").step().detail()).contains("45 minutes; last status: still at it");
     }
 
     @Test
@@ -340,7 +347,7 @@ class AgentUpgradesTest {
         await().until(() -> upgrades().newest().orElseThrow().waitsFor().contains("op-1"));
         store.refused.set(20);
         fleet.broken = true;
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.FAILED);
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.FAILED);
         assertThat(causes().getFirst())
                 .contains("internal error in the controller")
                 .contains("broken fleet");
@@ -354,7 +361,7 @@ class AgentUpgradesTest {
         await().until(() -> upgrades().newest().orElseThrow().waitsFor().contains("op-1"));
         assertThat(replaced()).containsExactly("free");
         fleet.operation = Optional.empty();
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.DONE);
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.DONE);
     }
 
     @Test
@@ -362,7 +369,7 @@ class AgentUpgradesTest {
         begin("w1", "w2", "s1");
         await().until(() -> !replaced().isEmpty());
         fleet.condition = degraded();
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.FAILED);
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.FAILED);
         assertThat(replaced()).containsExactly("w1");
         assertThat(causes().getFirst()).contains("cluster c is now degraded").contains("readyz");
     }
@@ -372,7 +379,7 @@ class AgentUpgradesTest {
         begin("w1", "w2", "s1");
         await().until(() -> !replaced().isEmpty());
         fleet.condition = TestReadings.of(Specs.HA).notAsApplied("w1", "unit file").condition();
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.DONE);
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.DONE);
     }
 
     private static ClusterCondition degraded() {
@@ -386,26 +393,26 @@ class AgentUpgradesTest {
         begin("w1", "w2");
         await().until(() -> !replaced().isEmpty());
         fleet.condition = TestReadings.of(Specs.HA).waitingForCni("w1", Role.WORKER).condition();
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.DONE);
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.DONE);
     }
 
     @Test
     void aClusterThatWasDegradedBeforeIsNoReasonToWait() throws Exception {
         fleet.condition = degraded();
         begin("w1");
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.DONE);
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.DONE);
     }
 
     @Test
     void aRestartedControllerGoesOnWhereHostsAre() throws Exception {
         begin();
         await().until(() -> replaced().size() == 2);
-        upgrades().close();
+        engine().close();
         assertThat(upgrades().newest().orElseThrow().upgrade().state())
-                .isEqualTo(UpgradeRecord.State.RUNNING);
+                .isEqualTo(OperationState.RUNNING);
         made = begun(2);
-        upgrades().resume();
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.DONE);
+        engine().resumeAll();
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.DONE);
         assertThat(replaced()).containsExactly("free", "w1", "w2", "s1", "e1");
     }
 
@@ -413,12 +420,12 @@ class AgentUpgradesTest {
     void aBuildThatNobodyCouldKeepWhileTheControllerWasAwayIsTriedAgain() throws Exception {
         begin("w1");
         await().until(() -> replaced().size() == 1);
-        upgrades().close();
+        engine().close();
         timer.sleep(Duration.ofMinutes(5));
         assertThat(build("w1")).isEqualTo(OLD);
         made = begun(2);
-        upgrades().resume();
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.DONE);
+        engine().resumeAll();
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.DONE);
         assertThat(replaced()).containsExactly("w1", "w1");
         assertThat(build("w1")).isEqualTo(NEXT.build());
     }
@@ -428,9 +435,68 @@ class AgentUpgradesTest {
         begin();
         await().until(() -> replaced().size() == 1);
         upgrades().cancel(ANNA);
-        assertThat(ended().upgrade().state()).isEqualTo(UpgradeRecord.State.CANCELLED);
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.CANCELLED);
         assertThat(build("free")).isEqualTo(NEXT.build());
         assertThat(replaced()).containsExactly("free");
+    }
+
+    private void restart() throws Exception {
+        engine().close();
+        made = begun(2);
+        engine().resumeAll();
+    }
+
+    @Test
+    void aCancellationSurvivesARestartAndTheStartedHostFinishes() throws Exception {
+        begin();
+        await().until(() -> replaced().size() == 1);
+        engine().close();
+        upgrades().cancel(ANNA);
+        restart();
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.CANCELLED);
+        assertThat(of("free").state()).isEqualTo(HostUpgrade.State.DONE);
+        assertThat(of("w1").state()).isEqualTo(HostUpgrade.State.WAITING);
+        assertThat(of("w1").step().detail()).isEmpty();
+        assertThat(replaced()).containsExactly("free");
+    }
+
+    @Test
+    void theAuditLogNamesTheUpgradeAndTheOperatorWhoCancelledIt() throws Exception {
+        fleet.operation = Optional.of("op-1");
+        begin("w1");
+        upgrades().cancel(ANNA);
+        ended();
+        assertThat(store.list("audit/"))
+                .map(row -> JsonMapper.shared().readTree(row.content()).toString())
+                .satisfiesExactly(
+                        it -> assertThat(it).contains("Agents/Upgrade", ANNA.name()),
+                        it -> assertThat(it).contains("agent-upgrade.cancelling", ANNA.name()),
+                        it -> assertThat(it).contains("agent-upgrade.cancelled"))
+                .allMatch(it -> it.contains("agent-upgrade/u1"));
+    }
+
+    @Test
+    void anUpgradeIsNotListedAmongTheOperationsOfClusters() throws Exception {
+        begin("w1");
+        var upgrade = ended().upgrade();
+        var stored = new StoredOperations(changes, store);
+        assertThat(stored.all()).containsExactly(upgrade);
+        assertThat(stored.list("", 10)).isEmpty();
+        assertThat(upgrade.isOn(_ -> true)).isFalse();
+    }
+
+    @Test
+    void aFailedBatchFinishesItsHostsAndNoLaterBatchStarts() throws Exception {
+        for (int i = 0; i < 15; i++) {
+            host("x" + i, "c", Role.WORKER);
+        }
+        agents.deaf(id("w2"));
+        begin();
+        assertThat(ended().upgrade().state()).isEqualTo(OperationState.FAILED);
+        assertThat(of("x0").work().batch()).isEqualTo(of("w2").work().batch());
+        assertThat(of("x0").state()).isEqualTo(HostUpgrade.State.DONE);
+        assertThat(replaced()).containsExactly("free", "w1", "x0");
+        assertThat(causes()).singleElement().asString().contains("does not respond");
     }
 
     @Test
@@ -466,11 +532,13 @@ class AgentUpgradesTest {
         changes.make(
                 new Change(ANNA, "test", "agent-upgrade", ""),
                 transaction -> {
-                    transaction.remove(UpgradeRecord.TABLE, ofTomorrow.id());
-                    transaction.put(UpgradeRecord.TABLE, "z", ofTomorrow);
+                    transaction.remove(StoredOperations.OPERATIONS, ofTomorrow.id());
+                    transaction.put(StoredOperations.OPERATIONS, "z", ofTomorrow);
                     return ofTomorrow;
                 });
         begin("w2");
+        engine().close();
+        made = begun(2);
         assertThat(begin("s1")).isInstanceOf(AgentUpgrades.Refused.class);
     }
 
@@ -499,7 +567,7 @@ class AgentUpgradesTest {
     void onlyTheHostThatWasOrderedToMayFetchTheArchive() throws Exception {
         agents.busy(id("w1"), Duration.ofMinutes(10));
         begin("w1");
-        String sha256 = of("w1").target().sha256();
+        String sha256 = of("w1").work().target().sha256();
         await().until(() -> upgrades().mayFetch(id("w1"), sha256));
         assertThat(upgrades().mayFetch(id("w2"), sha256)).isFalse();
         assertThat(upgrades().mayFetch(id("w1"), "0".repeat(64))).isFalse();

@@ -11,7 +11,6 @@ import io.davit.controller.engine.guard.RestartGuard;
 import io.davit.controller.engine.operation.Cancellation;
 import io.davit.controller.fleet.session.ProbeReading;
 import io.davit.controller.fleet.session.StepOutcome;
-import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.step.ControllerWork.AwaitProbe;
 import io.davit.controller.plan.step.ProbeCall;
 import io.davit.controller.simulate.SimulatedMaterial;
@@ -59,7 +58,7 @@ final class ControllerStepsTest {
                         "control-plane",
                         ProbeCall.of("readyz"),
                         Duration.ofMinutes(10)),
-                new StepEnds(PlanBuilder.empty("c", 1)),
+                new StepEnds(List.of()),
                 _ -> {},
                 new Cancellation());
     }

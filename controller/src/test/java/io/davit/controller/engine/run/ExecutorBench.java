@@ -7,6 +7,7 @@ import io.davit.controller.engine.operation.Cancellation;
 import io.davit.controller.engine.operation.Envelope;
 import io.davit.controller.engine.operation.NextSpec;
 import io.davit.controller.engine.operation.OperationRecord;
+import io.davit.controller.engine.operation.OperationStore;
 import io.davit.controller.engine.operation.StepState;
 import io.davit.controller.engine.ports.ArtifactCatalog;
 import io.davit.controller.engine.ports.ArtifactCatalog.ArtifactException;
@@ -90,6 +91,24 @@ public final class ExecutorBench {
                         new Epoch(epoch, new Random(epoch)),
                         planner,
                         bench.timer);
+    }
+
+    /** Returns an engine that keeps its operations in another store. */
+    public Operations operationsOn(OperationStore other) {
+        var running = new RunningSteps((_, _, _, _) -> "", blobs);
+        var runner =
+                new Executor(
+                        bench.fleet,
+                        clusters,
+                        other,
+                        bench.material,
+                        bench.material,
+                        new Artifacts(),
+                        running,
+                        new Epoch(epoch, new Random(epoch)),
+                        planner,
+                        bench.timer);
+        return new Operations(runner, other, bench.fleet);
     }
 
     final class Clusters implements ClusterStore {

@@ -53,11 +53,7 @@ final class InMemoryOperationStore implements OperationStore {
     }
 
     @Override
-    public synchronized List<OperationRecord> list(String cluster, int limit) {
-        return new ArrayList<>(operations.values())
-                .reversed().stream()
-                        .filter(o -> cluster.isEmpty() || o.cluster().equals(cluster))
-                        .limit(limit)
-                        .toList();
+    public synchronized List<OperationRecord> all() {
+        return new ArrayList<>(operations.values()).reversed();
     }
 }

@@ -7,6 +7,7 @@ import io.davit.controller.plan.step.AgentWork;
 import io.davit.controller.plan.step.AgentWork.Desired;
 import io.davit.controller.plan.step.ControllerWork;
 import io.davit.controller.plan.step.Effect;
+import io.davit.controller.plan.step.FleetWork;
 import io.davit.controller.plan.step.ProbeCall;
 import io.davit.controller.plan.step.Step;
 import java.io.IOException;
@@ -125,7 +126,7 @@ final class AgentCatalogue {
             }
             case AgentWork.StoreBlob it -> find(role + " blob " + it.blob());
             case ControllerWork.AwaitProbe it -> holdProbe(it.role(), it.probe());
-            case ControllerWork _ -> {}
+            case ControllerWork _, FleetWork _ -> {}
         }
     }
 

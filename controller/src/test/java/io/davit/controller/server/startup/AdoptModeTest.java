@@ -17,7 +17,6 @@ import io.davit.controller.backup.archive.Passphrase;
 import io.davit.controller.backup.archive.Restore;
 import io.davit.controller.cluster.accepted.Acceptance;
 import io.davit.controller.cluster.accepted.StoredOperations;
-import io.davit.controller.cluster.agentupgrade.UpgradeRecord;
 import io.davit.controller.engine.operation.Envelope;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationState;
@@ -25,9 +24,9 @@ import io.davit.controller.fleet.session.StoredEpoch;
 import io.davit.controller.model.spec.SpecReader;
 import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Bindings;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.security.audit.Actor;
 import io.davit.controller.security.audit.Change;
-import io.davit.controller.state.store.Table;
 import io.davit.proto.agent.v1.FinishResponse;
 import io.davit.proto.agent.v1.Welcome;
 import io.davit.proto.operator.v1.ApplyRequest;
@@ -438,18 +437,16 @@ class AdoptModeTest {
 
     @Test
     void anUpgradeOfAgentsThatRanEndsWithTheRestore() throws Exception {
-        var upgrades = new Table<>("agent-upgrade", UpgradeRecord.class);
+        var upgrades = StoredOperations.OPERATIONS;
         var running =
-                new UpgradeRecord(
+                OperationRecord.start(
                         "20261123-160501-k7qm",
-                        "0.2.0",
-                        UpgradeRecord.State.RUNNING,
+                        "",
+                        0,
+                        new Envelope(0, Map.of(), Set.of(), Set.of()),
+                        Approval.of(new Intent.UpgradeAgents("0.2.0", false, Map.of(), false)),
                         "anna",
-                        false,
-                        Map.of(),
-                        Instant.now(),
-                        Optional.empty(),
-                        List.of());
+                        Instant.now());
         rig.foundation()
                 .changes()
                 .make(
@@ -464,7 +461,7 @@ class AdoptModeTest {
         rig.startAgain(this::engine);
 
         var ended = rig.foundation().records().find(upgrades, running.id()).orElseThrow();
-        assertThat(ended.state()).isEqualTo(UpgradeRecord.State.FAILED);
+        assertThat(ended.state()).isEqualTo(OperationState.FAILED);
         assertThat(ended.causes().getFirst().cause())
                 .contains("was running when the controller's backup was taken at");
     }

@@ -127,7 +127,7 @@ class StateFormatTest {
         "operation/example-00, /approval/leastVersions/agentToken, 2",
         "operation/example-02, /approval/intent/onlyHosts/0, only",
         "operation/example-00, /approval/unreachableHosts/0, unreachable",
-        "agent-upgrade/example-00, /health/key, DOWN",
+        "operation/agents-example-00, /approval/intent/health/key, DOWN",
         "chosen-version/example-00, /k3sVersion, beside",
         "etcd-snapshot/example-00, /origin/serverToken, 1",
     })
