@@ -164,7 +164,7 @@ public final class ArtifactsService extends ArtifactsGrpc.ArtifactsImplBase {
         return fetched;
     }
 
-    private K3sVersion k3s(String text) {
+    private K3sVersion k3s(String text) throws InterruptedException {
         var version =
                 K3sVersion.parse(text)
                         .orElseThrow(() ->
