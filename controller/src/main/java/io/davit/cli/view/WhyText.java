@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 
 /** Renders findings by cause: the symptoms with their hosts, one log, the cause and the remedy. */
 public final class WhyText {
@@ -64,8 +65,17 @@ public final class WhyText {
             text.append("  cause: ").append(first.getCause()).append('\n');
         }
         if (!first.getRemedy().isEmpty()) {
-            text.append("  → ").append(first.getRemedy()).append('\n');
+            text.append("  → ").append(remedy(findings)).append('\n');
         }
+    }
+
+    /** Fills in the host's name if the findings concern only one host. */
+    private static String remedy(List<Finding> findings) {
+        var hosts = findings.stream().map(Finding::getHost).distinct().toList();
+        String remedy = findings.getFirst().getRemedy();
+        return hosts.size() == 1 && !hosts.getFirst().isEmpty()
+                ? remedy.replaceAll("\\bHOST\\b", Matcher.quoteReplacement(hosts.getFirst()))
+                : remedy;
     }
 
     private static void symptom(List<Finding> same, Timestamp now, StringBuilder text) {

@@ -165,6 +165,7 @@ final class LoadBalancerProfile {
                 .probes(
                         SERVING,
                         new Probe.UnitLog("log", "haproxy"),
+                        new Probe.UnitLog("keepalived-log", "keepalived"),
                         new Probe.HaproxyServer("lb-backend-up", SOCKET, BACKEND),
                         new Probe.UnitActive("keepalived-serving", "keepalived"))
                 .watched(

@@ -140,16 +140,13 @@ public final class SystemctlSystemd implements Systemd {
                                     "_SYSTEMD_UNIT=" + unit + ".service",
                                     "+",
                                     "UNIT=" + unit + ".service",
-                                    "PRIORITY=4",
-                                    "--lines=" + lines,
+                                    "--lines=" + LogExcerpt.SOURCE_LINES,
                                     "--output=cat",
                                     "--no-pager",
                                     "--quiet"));
-            var shown = new ArrayList<String>();
-            finished.stdout().lines().forEach(line -> shown.add(Printable.line(line, 300)));
-            return shown.size() <= lines
-                    ? shown
-                    : shown.subList(shown.size() - lines, shown.size());
+            return LogExcerpt.of(finished.stdout().lines().toList(), lines).stream()
+                    .map(line -> Printable.line(line, 300))
+                    .toList();
         } catch (IOException e) {
             return List.of();
         }

@@ -2,9 +2,11 @@ package io.davit.controller.cluster.status;
 
 import io.davit.common.Resources;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The table {@code causes.txt}: pattern, cause, remedy. */
 public final class KnownCauses {
@@ -16,7 +18,7 @@ public final class KnownCauses {
     /** What is behind a text. */
     public record Cause(String cause, String remedy) {}
 
-    private record Entry(Pattern when, Cause cause) {}
+    private record Entry(Pattern when, Cause cause, boolean symptom) {}
 
     private KnownCauses(List<Entry> entries) {
         this.entries = List.copyOf(entries);
@@ -32,15 +34,18 @@ public final class KnownCauses {
      */
     static KnownCauses parse(String table) {
         var entries = new ArrayList<Entry>();
+        boolean symptoms = false;
         for (String block : table.split("\n\\s*\n", -1)) {
             List<String> lines = block.lines().filter(line -> !line.startsWith("#")).toList();
-            if (lines.isEmpty()) {
+            if (lines.isEmpty() || lines.equals(List.of("symptoms"))) {
+                symptoms |= !lines.isEmpty();
                 continue;
             }
             entries.add(
                     new Entry(
                             Pattern.compile(value(lines, 0, "when"), Pattern.CASE_INSENSITIVE),
-                            new Cause(value(lines, 1, "cause"), value(lines, 2, "remedy"))));
+                            new Cause(value(lines, 1, "cause"), value(lines, 2, "remedy")),
+                            symptoms));
         }
         return new KnownCauses(entries);
     }
@@ -58,21 +63,16 @@ public final class KnownCauses {
     }
 
     /**
-     * What is behind an error; where nothing is known of that, behind the newest log line that says
-     * something known.
+     * Returns the most specific cause. A specific cause in the log outranks a symptom in the error,
+     * such as "connection refused". Otherwise the error comes first, and then the newest log line.
      *
      * @param logLines oldest first
      */
     public Optional<Cause> of(String error, List<String> logLines) {
-        return find(error)
-                .or(() ->
-                        logLines.reversed().stream().flatMap(it -> find(it).stream()).findFirst());
-    }
-
-    private Optional<Cause> find(String text) {
-        return entries.stream()
-                .filter(entry -> entry.when().matcher(text).find())
-                .map(Entry::cause)
-                .findFirst();
+        return Stream.concat(Stream.of(error), logLines.reversed().stream())
+                .flatMap(text ->
+                        entries.stream().filter(it -> it.when().matcher(text).find()).limit(1))
+                .min(Comparator.comparing(Entry::symptom))
+                .map(Entry::cause);
     }
 }

@@ -38,6 +38,9 @@ public final class Watched {
     /** Not watched but asked: the last lines that the role's service logged. */
     public static final String LOG = "log";
 
+    /** The same for keepalived, the second service of a load balancer. */
+    public static final String KEEPALIVED_LOG = "keepalived-log";
+
     /** Asked of etcd: what a member says of itself and of the others. */
     public static final String MEMBER = "member";
 

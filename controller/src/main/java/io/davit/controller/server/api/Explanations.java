@@ -1,7 +1,6 @@
 package io.davit.controller.server.api;
 
 import io.davit.common.HostId;
-import io.davit.common.ProbeDetails.LogLines;
 import io.davit.controller.cluster.accepted.AcceptedClusters;
 import io.davit.controller.cluster.accepted.StoredOperations;
 import io.davit.controller.cluster.accepted.StoredPoolMembers;
@@ -11,6 +10,7 @@ import io.davit.controller.cluster.status.ClusterObserver;
 import io.davit.controller.cluster.status.ClusterReadings;
 import io.davit.controller.cluster.status.Finding.RoleNotOk;
 import io.davit.controller.cluster.status.RoleHealth;
+import io.davit.controller.cluster.status.ServiceLog;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.StepRecord;
 import io.davit.controller.engine.operation.StepState;
@@ -18,16 +18,12 @@ import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.engine.run.Operations;
 import io.davit.controller.fleet.enroll.HostBinding;
 import io.davit.controller.fleet.enroll.Hosts;
-import io.davit.controller.fleet.health.Watched;
 import io.davit.controller.fleet.session.Agents;
-import io.davit.controller.fleet.session.HostAwayException;
 import io.davit.controller.model.spec.ClusterSpec.HostSpec;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.step.Blocker;
-import io.davit.controller.plan.step.ProbeCall;
 import io.davit.proto.operator.v1.Finding;
 import io.davit.proto.operator.v1.WhyResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -48,8 +44,6 @@ import java.util.stream.Stream;
  * </ol>
  */
 final class Explanations {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final Set<StepState> TELLING =
             EnumSet.of(
@@ -208,7 +202,7 @@ final class Explanations {
         for (var found : condition.findings()) {
             findings.add(
                     found instanceof RoleNotOk role
-                            ? messages.role(role, log(readings, role))
+                            ? messages.role(role, ServiceLog.read(agents, readings, role))
                             : messages.problem(found));
         }
         return findings;
@@ -228,23 +222,5 @@ final class Explanations {
                                                         ? "Davit retries automatically"
                                                         : "fix the cause, then run `davit apply`")
                                         .at(join.name(), Role.WORKER.text())));
-    }
-
-    private List<String> log(ClusterReadings readings, RoleNotOk role) throws InterruptedException {
-        var host = readings.connected(role.host());
-        if (host.isEmpty()) {
-            return List.of();
-        }
-        try {
-            var reading =
-                    agents.probe(
-                            host.get(),
-                            role.health().role().text(),
-                            ProbeCall.of(Watched.LOG),
-                            PATIENCE);
-            return reading.details() instanceof LogLines log ? log.lines() : List.of();
-        } catch (HostAwayException e) {
-            return List.of();
-        }
     }
 }

@@ -16,6 +16,26 @@ class KnownCausesTest {
     private static final Map<String, String> TEXTS =
             Map.ofEntries(
                     Map.entry(
+                            "listen tcp 198.18.0.11:2380: bind: cannot assign requested address",
+                            "that the host does not have"),
+                    Map.entry("panic: failed to open database", "is damaged"),
+                    Map.entry(
+                            "Error: invalid argument for --feature-gates flag: unrecognized feature"
+                                    + " gate: MixedProtocolLBService",
+                            "feature gate"),
+                    Map.entry(
+                            "k3s.service: Main process exited, code=exited, status=203/EXEC",
+                            "program is missing"),
+                    Map.entry("Unit k3s-agent.service is masked.", "was masked"),
+                    Map.entry("etcd.service: Failed with result 'oom-kill'.", "ran out of memory"),
+                    Map.entry(
+                            "open /var/lib/etcd/x/member/snap/db: permission denied",
+                            "owner or mode"),
+                    Map.entry("containerd exited: exit status 1", "installation are damaged"),
+                    Map.entry(
+                            "GET /api/v1/nodes/w1 answered 404: nodes \"w1\" not found",
+                            "was deleted outside Davit"),
+                    Map.entry(
                             "x509: certificate is valid for 127.0.0.1, 198.18.0.14, not"
                                     + " 198.18.0.100",
                             "does not include the name or address"),
@@ -197,6 +217,16 @@ class KnownCausesTest {
                                 List.of("401 Unauthorized", "NOSPACE", "nothing special")))
                 .hasValueSatisfying(it -> assertThat(it.cause()).contains("quota"));
         assertThat(known.of("something new", List.of("all checks passed"))).isEmpty();
+    }
+
+    @Test
+    void aSpecificLogLineOutranksASymptom() {
+        var log = List.of("panic: failed to open database", "dial tcp: i/o timeout");
+        assertThat(known.of("health: connection refused", log))
+                .hasValueSatisfying(
+                        it -> assertThat(it.remedy()).startsWith("run `davit repair HOST`"));
+        assertThat(known.of("health: connection refused", List.of("dial tcp: i/o timeout")))
+                .hasValueSatisfying(it -> assertThat(it.cause()).contains("not running"));
     }
 
     @Test

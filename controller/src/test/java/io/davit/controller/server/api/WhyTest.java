@@ -120,6 +120,18 @@ class WhyTest {
     }
 
     @Test
+    void theRemedyForOneHostCanBePasted() {
+        assertThat(
+                        text(
+                                unhealthy(
+                                        "e3",
+                                        Role.ETCD,
+                                        "connection refused",
+                                        "panic: failed to open database")))
+                .contains("is damaged", "→ run `davit repair e3`");
+    }
+
+    @Test
     void whereNothingIsWrongThatIsSaid() {
         assertThat(text()).endsWith("No problems found.\n");
     }
