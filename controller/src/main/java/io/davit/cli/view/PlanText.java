@@ -1,5 +1,6 @@
 package io.davit.cli.view;
 
+import io.davit.controller.engine.ports.HealthCheck;
 import io.davit.proto.operator.v1.Blocker;
 import io.davit.proto.operator.v1.Plan;
 import io.davit.proto.operator.v1.PlannedStep;
@@ -65,6 +66,12 @@ public final class PlanText {
                 .strip();
     }
 
+    /** Returns whether these blockers describe a cluster that matches its spec and is unhealthy. */
+    static boolean isHealthCheck(List<Blocker> blockers) {
+        return !blockers.isEmpty()
+                && blockers.stream().allMatch(it -> it.getStep().equals(HealthCheck.STEP));
+    }
+
     /** Returns the hosts and nodes that the plan removes. */
     public static String removals(Plan plan) {
         return new PlanTables(plan, true).removals().stripLeading();
@@ -124,7 +131,11 @@ public final class PlanText {
 
     /** Returns the reasons for a refusal, without a final line break. */
     public static String refused(List<Blocker> blockers) {
-        return "Refused; nothing was changed:\n" + blockers(blockers).stripTrailing();
+        return (isHealthCheck(blockers)
+                        ? "The cluster matches the spec, but it is not healthy, and apply cannot"
+                                + " repair this:\n"
+                        : "Refused; nothing was changed:\n")
+                + blockers(blockers).stripTrailing();
     }
 
     /** Returns each cause with its remedy. A cause that several hosts share is printed once. */

@@ -53,9 +53,11 @@ public final class ResultText {
             case OPERATION_STATE_INCOMPLETE ->
                     "Incomplete"
                             + after
-                            + (ended.getSnapshot().isEmpty()
-                                    ? "; apply again when the offline hosts are back"
-                                    : "; no snapshot was taken");
+                            + (PlanText.isHealthCheck(ended.getCausesList())
+                                    ? "; the changes were applied, but the cluster is not healthy"
+                                    : ended.getSnapshot().isEmpty()
+                                            ? "; apply again when the offline hosts are back"
+                                            : "; no snapshot was taken");
             case OPERATION_STATE_NEEDS_ATTENTION -> operation + " needs attention" + after;
             case OPERATION_STATE_CANCELLED -> "Cancelled" + after;
             case OPERATION_STATE_PAUSED -> "Paused" + after;

@@ -24,6 +24,7 @@ import io.davit.controller.cluster.reconcile.WindowReconciler;
 import io.davit.controller.cluster.snapshot.SnapshotSource;
 import io.davit.controller.cluster.snapshot.SnapshotStore;
 import io.davit.controller.cluster.snapshot.Snapshots;
+import io.davit.controller.cluster.status.RemainingProblems;
 import io.davit.controller.engine.observe.LivePlanner;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.preflight.Preflight;
@@ -32,6 +33,7 @@ import io.davit.controller.engine.run.Operations;
 import io.davit.controller.engine.run.PlanChecks;
 import io.davit.controller.engine.run.RunningSteps;
 import io.davit.controller.fleet.health.EventLog;
+import io.davit.controller.fleet.health.HealthReports;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.Epoch;
 import io.davit.controller.model.spec.SpecReader;
@@ -120,6 +122,7 @@ record ControllerProcess(
                         snapshots,
                         timer,
                         (_, _) -> {});
+        var health = new RemainingProblems(agents, new HealthReports(new EventLog(clock)), clock);
         var executor =
                 new Executor(
                         agents,
@@ -131,6 +134,7 @@ record ControllerProcess(
                         running,
                         new Epoch(epoch, new Random(epoch)),
                         planner,
+                        health,
                         timer);
         var operations = new Operations(executor, stored, agents);
         var lifecycle =
@@ -141,6 +145,7 @@ record ControllerProcess(
                         planner,
                         new Preflight(agents),
                         new PlanChecks(agents, material, material, "0.1.0"),
+                        health,
                         new SnapshotSource(agents, snapshots),
                         operations,
                         new OperationIds(clock, random, ids(stored)),

@@ -380,8 +380,12 @@ final class SimulatedWorld {
                             takenAddresses.contains(call.args().getOrDefault("address", ""))
                                     || hosts.stream()
                                             .anyMatch(it -> it.runs("load-balancer", "keepalived"));
-                    case "load-balancer virtual-ip" -> host.runs("load-balancer", "keepalived");
-                    case "etcd health", "etcd member" -> etcd.serves(host);
+                    case "load-balancer virtual-ip" ->
+                            host.runs("load-balancer", "keepalived")
+                                    || !host.role(role)
+                                            .slots
+                                            .containsKey("load-balancer.keepalived-config");
+                    case "etcd health", "etcd member", "etcd numbers" -> etcd.serves(host);
                     case "etcd bootstrap-key" -> etcd.serves(host) && bootstrapKey;
                     case "control-plane ping", "control-plane readyz" -> serverAnswers(host);
                     case "control-plane node-ready", "control-plane node-registered" ->
@@ -414,6 +418,15 @@ final class SimulatedWorld {
                             "control-plane held-pods" ->
                             serverAnswers(host) && !api.refuses(call);
                     case "control-plane workload" -> serverAnswers(host) && api.isWell(call);
+                    case "control-plane kubelet" -> host.runs("control-plane", "k3s");
+                    case "load-balancer backends" ->
+                            host.runs("load-balancer", "haproxy") && anyServer();
+                    case "etcd log",
+                            "control-plane log",
+                            "worker log",
+                            "load-balancer log",
+                            "load-balancer keepalived-log" ->
+                            true;
                     case "worker kubelet" -> host.runs("worker", "k3s-agent");
                     case "worker endpoint" -> anyServer();
                     case "load-balancer haproxy-serving" -> host.runs("load-balancer", "haproxy");

@@ -9,6 +9,8 @@ import io.davit.controller.cluster.snapshot.SnapshotSource;
 import io.davit.controller.engine.observe.LivePlanner;
 import io.davit.controller.engine.operation.Envelope;
 import io.davit.controller.engine.operation.OperationRecord;
+import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
+import io.davit.controller.engine.ports.HealthCheck;
 import io.davit.controller.engine.preflight.Preflight;
 import io.davit.controller.engine.run.Operations;
 import io.davit.controller.engine.run.Operations.OperationRefusedException;
@@ -50,6 +52,7 @@ public final class ClusterLifecycle {
     private final LivePlanner planner;
     private final Preflight preflight;
     private final PlanChecks checks;
+    private final HealthCheck health;
     private final SnapshotSource snapshots;
     private final Operations operations;
     private final OperationIds ids;
@@ -62,6 +65,7 @@ public final class ClusterLifecycle {
             LivePlanner planner,
             Preflight preflight,
             PlanChecks checks,
+            HealthCheck health,
             SnapshotSource snapshots,
             Operations operations,
             OperationIds ids,
@@ -72,6 +76,7 @@ public final class ClusterLifecycle {
         this.planner = planner;
         this.preflight = preflight;
         this.checks = checks;
+        this.health = health;
         this.snapshots = snapshots;
         this.operations = operations;
         this.ids = ids;
@@ -115,7 +120,10 @@ public final class ClusterLifecycle {
             request.check(context, desired, plan);
             if (request.isFulfilled(desired, plan)) {
                 request.finish(context, desired);
-                return new NothingToDo(plan, desired.spec().cluster());
+                var problems = healthProblems(desired, approval);
+                return problems.isEmpty()
+                        ? new NothingToDo(plan, desired.spec().cluster())
+                        : new Refused(problems);
             }
             if (!request.confirms(plan)) {
                 return new AsksFirst(plan);
@@ -167,6 +175,14 @@ public final class ClusterLifecycle {
             }
             throw new IllegalStateException("the plan preview stopped unexpectedly", answered);
         }
+    }
+
+    private List<Blocker> healthProblems(DesiredCluster desired, Approval approval)
+            throws InterruptedException {
+        return approval.intent().endsHealthy()
+                ? health.problems(
+                        new AcceptedCluster(desired.spec(), desired.bindings(), desired.record()))
+                : List.of();
     }
 
     private RequestContext context(Actor actor) {

@@ -1,6 +1,5 @@
 package io.davit.controller.cluster.status;
 
-import io.davit.common.HostId;
 import io.davit.controller.artifact.releases.VersionConcerns;
 import io.davit.controller.cluster.accepted.AcceptedClusters;
 import io.davit.controller.cluster.snapshot.Safekeeping;
@@ -8,17 +7,14 @@ import io.davit.controller.engine.operation.Progress;
 import io.davit.controller.engine.operation.StepRecord;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.fleet.health.HealthReports;
-import io.davit.controller.fleet.health.HealthReports.Reported;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.model.observed.ObservedHost;
-import io.davit.controller.plan.role.Endpoint;
 import java.time.Clock;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** Puts together what is known of how clusters do, and asks their hosts anew. */
 public final class ClusterObserver {
@@ -54,44 +50,45 @@ public final class ClusterObserver {
         this.clock = clock;
     }
 
-    /** What is known of each of these clusters. */
+    /** Probes each of these clusters, and returns all that is known about it. */
     public List<ClusterReadings> of(List<AcceptedCluster> asked) throws InterruptedException {
-        Map<HostId, ObservedHost> seen =
-                agents.hosts().stream()
-                        .collect(Collectors.toMap(ObservedHost::hostId, Function.identity()));
-        var health = new RoleProbes(agents);
+        var hosts = agents.hosts();
         var readings = new ArrayList<ClusterReadings>();
         for (AcceptedCluster cluster : asked) {
-            var reading = health.read(cluster);
-            var running = clusters.running(cluster.spec().cluster().name());
-            readings.add(
-                    new ClusterReadings(
-                            cluster,
-                            seen,
-                            reports(cluster),
-                            reading.roles(),
-                            reading.virtualIpHolders(),
-                            Endpoint.of(cluster.spec().cluster()).url(),
-                            drifts.of(cluster.spec().cluster().name()),
-                            running,
-                            running.map(steps).map(Progress::of).orElse(""),
-                            clusters.paused(cluster.spec().cluster().name()),
-                            versions.of(
-                                    cluster.spec().cluster().k3sVersion(),
-                                    cluster.spec().cluster().workerVersion(),
-                                    cluster.spec().cluster().etcdVersion()),
-                            snapshots.apply(cluster.spec().cluster().name()),
-                            clusters.standIns(cluster.spec().cluster().name()),
-                            clock.instant()));
+            readings.add(of(cluster, hosts, new RoleProbes(agents).read(cluster)));
         }
         return readings;
     }
 
-    private Map<HostId, Reported> reports(AcceptedCluster cluster) {
-        var found = new HashMap<HostId, Reported>();
-        for (HostId id : cluster.bindings().byName().values()) {
-            reports.find(id).ifPresent(report -> found.put(id, report));
-        }
-        return found;
+    /** Returns the findings that do not affect the cluster's health. It asks no host. */
+    public List<Finding> notices(AcceptedCluster cluster) {
+        var readings = of(cluster, agents.hosts(), new RoleProbes.Reading(Map.of(), List.of()));
+        return Findings.of(readings).stream()
+                .filter(it -> it.severity() == Health.HEALTHY)
+                .toList();
+    }
+
+    private ClusterReadings of(
+            AcceptedCluster cluster, List<ObservedHost> all, RoleProbes.Reading roles) {
+        var bound = Set.copyOf(cluster.bindings().byName().values());
+        var own = all.stream().filter(it -> bound.contains(it.hostId())).toList();
+        var hosts = ClusterReadings.ofHosts(cluster, own, reports, roles, clock.instant());
+        var spec = cluster.spec().cluster();
+        var running = clusters.running(spec.name());
+        return new ClusterReadings(
+                cluster,
+                hosts.seen(),
+                hosts.reports(),
+                hosts.health(),
+                hosts.virtualIpHolders(),
+                hosts.endpoint(),
+                drifts.of(spec.name()),
+                running,
+                running.map(steps).map(Progress::of).orElse(""),
+                clusters.paused(spec.name()),
+                versions.of(spec.k3sVersion(), spec.workerVersion(), spec.etcdVersion()),
+                snapshots.apply(spec.name()),
+                clusters.standIns(spec.name()),
+                hosts.now());
     }
 }

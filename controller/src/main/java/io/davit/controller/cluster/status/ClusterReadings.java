@@ -5,18 +5,22 @@ import io.davit.controller.cluster.accepted.StandIn;
 import io.davit.controller.cluster.snapshot.Safekeeping;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
+import io.davit.controller.fleet.health.HealthReports;
 import io.davit.controller.fleet.health.HealthReports.Reported;
 import io.davit.controller.fleet.health.WatchedProbe;
 import io.davit.controller.model.observed.ObservedHost;
 import io.davit.controller.model.spec.ClusterSpec.HostSpec;
 import io.davit.controller.model.version.VersionConcern;
+import io.davit.controller.plan.role.Endpoint;
 import io.davit.controller.plan.step.Drift;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Everything that is known of how a cluster does.
@@ -56,6 +60,34 @@ public record ClusterReadings(
         virtualIpHolders = List.copyOf(virtualIpHolders);
         versions = List.copyOf(versions);
         standIns = List.copyOf(standIns);
+    }
+
+    /** Returns only what the hosts report, without drift, operations, versions or snapshots. */
+    static ClusterReadings ofHosts(
+            AcceptedCluster cluster,
+            List<ObservedHost> hosts,
+            HealthReports reports,
+            RoleProbes.Reading roles,
+            Instant now) {
+        var found = new HashMap<HostId, Reported>();
+        for (HostId id : cluster.bindings().byName().values()) {
+            reports.find(id).ifPresent(report -> found.put(id, report));
+        }
+        return new ClusterReadings(
+                cluster,
+                hosts.stream().collect(Collectors.toMap(ObservedHost::hostId, it -> it)),
+                found,
+                roles.roles(),
+                roles.virtualIpHolders(),
+                Endpoint.of(cluster.spec().cluster()).url(),
+                Optional.empty(),
+                Optional.empty(),
+                "",
+                Optional.empty(),
+                List.of(),
+                Safekeeping.Problems.NONE,
+                List.of(),
+                now);
     }
 
     public Optional<HostId> id(HostSpec host) {

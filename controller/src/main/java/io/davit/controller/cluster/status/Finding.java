@@ -25,6 +25,11 @@ public sealed interface Finding {
         return Health.DEGRADED;
     }
 
+    /** Returns whether {@code davit status} exits with an error because of this finding. */
+    default boolean degrades() {
+        return severity().compareTo(Health.DEGRADED) >= 0;
+    }
+
     /** What is wrong, in one line for people. */
     String text();
 
@@ -93,8 +98,9 @@ public sealed interface Finding {
         @Override
         public String remedy() {
             return holders.isEmpty()
-                    ? "start haproxy and keepalived on the load balancers; if no host takes the"
-                            + " address, read `davit logs HOST keepalived`"
+                    ? "start haproxy and keepalived on the load balancers with `davit apply -f"
+                            + " FILE`; if they already run, restart them with `davit repair HOST"
+                            + " --role load-balancer`"
                     : "allow VRRP (IP protocol 112) between the load balancers, and check that the"
                             + " address was not added to a host manually";
         }

@@ -12,6 +12,7 @@ import io.davit.controller.engine.operation.StepRecord;
 import io.davit.controller.engine.operation.StepState;
 import io.davit.controller.engine.ports.ClusterStore;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
+import io.davit.controller.engine.ports.HealthCheck;
 import io.davit.controller.engine.ports.MaterialSource;
 import io.davit.controller.engine.ports.SecretResolver;
 import io.davit.controller.engine.ports.Timer;
@@ -52,6 +53,11 @@ public final class Executor implements Workflow {
 
     private static final int STALLED_ROUNDS = 6;
     private static final int REPEATS = 2;
+
+    /** Longer than the time between two health reports, which may still show the state before. */
+    private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(40);
+
+    private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(1);
     private static final Backoff BACKOFF =
             new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(60));
 
@@ -60,6 +66,7 @@ public final class Executor implements Workflow {
     private final OperationStore store;
     private final LivePlanner planner;
     private final VersionGate gate;
+    private final HealthCheck health;
     private final RunServices services;
 
     public Executor(
@@ -72,7 +79,9 @@ public final class Executor implements Workflow {
             RunningSteps running,
             Epoch epoch,
             LivePlanner planner,
+            HealthCheck health,
             Timer timer) {
+        this.health = health;
         this.agents = agents;
         this.clusters = clusters;
         this.store = store;
@@ -138,6 +147,13 @@ public final class Executor implements Workflow {
                 repeats = new Repeats(); // the same steps, for another version
                 continue;
             }
+            if (plan.converged() && feed.operation().approval().intent().endsHealthy()) {
+                var problems = awaitHealthy(cluster, cancellation);
+                return end(
+                        feed,
+                        problems.isEmpty() ? OperationState.DONE : OperationState.INCOMPLETE,
+                        problems);
+            }
             var verdict = judge(feed, plan, cluster);
             if (verdict.isPresent()) {
                 return verdict.get();
@@ -175,6 +191,20 @@ public final class Executor implements Workflow {
                 services.timer().sleep(BACKOFF.delay(stalled + 1));
             }
         }
+    }
+
+    /** Returns the problems that remain when the timeout ends. */
+    private List<Blocker> awaitHealthy(AcceptedCluster cluster, Cancellation cancellation)
+            throws InterruptedException {
+        var began = timer().moment();
+        var problems = health.problems(cluster);
+        while (!problems.isEmpty()
+                && !cancellation.asked()
+                && !timer().isOver(began, HEALTH_TIMEOUT)) {
+            timer().sleep(HEALTH_INTERVAL);
+            problems = health.problems(cluster);
+        }
+        return problems;
     }
 
     /** A snapshot that is taken by the way gets its name. */

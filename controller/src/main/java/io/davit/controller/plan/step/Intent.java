@@ -30,9 +30,20 @@ public sealed interface Intent {
         return false;
     }
 
+    /** Returns true if the operation succeeds only when the whole cluster is healthy. */
+    default boolean endsHealthy() {
+        return false;
+    }
+
     /** Brings the whole cluster to its spec. */
     @Kind("Apply")
-    record Apply() implements Intent {}
+    record Apply() implements Intent {
+
+        @Override
+        public boolean endsHealthy() {
+            return true;
+        }
+    }
 
     /** Joins, removes or replaces these workers, and leaves all other hosts unchanged. */
     @Kind("ChangeWorkers")

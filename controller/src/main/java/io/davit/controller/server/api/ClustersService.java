@@ -17,6 +17,7 @@ import io.davit.controller.cluster.credentials.ClientCertificates;
 import io.davit.controller.cluster.credentials.Kubeconfig;
 import io.davit.controller.cluster.credentials.KubernetesUser;
 import io.davit.controller.cluster.status.ClusterObserver;
+import io.davit.controller.cluster.status.Finding;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.plan.material.CredentialRotation;
 import io.davit.controller.plan.role.Endpoint;
@@ -214,8 +215,25 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                 () -> {
                     var asked = request.get();
                     return PlanMessages.answer(
-                            lifecycle.run(actor, asked), Names.printable(fileName));
+                            withNotices(lifecycle.run(actor, asked)), Names.printable(fileName));
                 });
+    }
+
+    /** Adds the findings that need a command other than apply, but leave the cluster healthy. */
+    private ClusterLifecycle.Answer withNotices(ClusterLifecycle.Answer answer) {
+        if (!(answer instanceof ClusterLifecycle.NothingToDo(var plan, var spec))) {
+            return answer;
+        }
+        var notices =
+                clusters.find(spec.name()).stream()
+                        .flatMap(it -> readings.notices(it).stream())
+                        .filter(it ->
+                                !(it
+                                        instanceof
+                                        Finding.ServicesChangedByOthers)) // the plan warns of these
+                        .map(it -> it.text() + "; " + it.remedy())
+                        .toList();
+        return new ClusterLifecycle.NothingToDo(plan.with(List.of(), List.of(), notices), spec);
     }
 
     @Override

@@ -90,6 +90,7 @@ final class ClusterWiring {
                         execution.planner(),
                         new Preflight(agents),
                         execution.checks(),
+                        execution.health(),
                         new SnapshotSource(agents, stored.snapshotStore()),
                         execution.operations(),
                         ids,

@@ -3,7 +3,9 @@ package io.davit.controller.server.startup;
 import io.davit.common.K3sKeys;
 import io.davit.controller.cluster.credentials.ClusterSecrets;
 import io.davit.controller.cluster.credentials.HostCertificates;
+import io.davit.controller.cluster.status.RemainingProblems;
 import io.davit.controller.engine.observe.LivePlanner;
+import io.davit.controller.engine.ports.HealthCheck;
 import io.davit.controller.engine.run.Executor;
 import io.davit.controller.engine.run.Operations;
 import io.davit.controller.engine.run.PlanChecks;
@@ -19,7 +21,11 @@ import io.davit.controller.server.metrics.TimedOperationStore;
 
 /** Builds the planner with its roles, and the executor. */
 record ExecutionWiring(
-        LivePlanner planner, PlanChecks checks, RunningSteps running, Operations operations) {
+        LivePlanner planner,
+        PlanChecks checks,
+        RunningSteps running,
+        HealthCheck health,
+        Operations operations) {
 
     static ExecutionWiring of(Foundation base, StorageWiring stored) {
         var agents = base.agents();
@@ -44,6 +50,7 @@ record ExecutionWiring(
                         timer,
                         base.metrics()::planned);
         var running = new RunningSteps(certificates, snapshots);
+        var health = new RemainingProblems(agents, agents.health(), base.clock());
         var executor =
                 new Executor(
                         agents,
@@ -55,10 +62,11 @@ record ExecutionWiring(
                         running,
                         base.epoch(),
                         planner,
+                        health,
                         timer);
         var checks = new PlanChecks(agents, material, secrets, Version.current());
         var operations = new Operations(executor, stored.operations(), agents);
-        return new ExecutionWiring(planner, checks, running, operations);
+        return new ExecutionWiring(planner, checks, running, health, operations);
     }
 
     private static Roles roles(K3sKeys keys) {

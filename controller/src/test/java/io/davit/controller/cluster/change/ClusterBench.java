@@ -26,6 +26,7 @@ import io.davit.controller.cluster.snapshot.SnapshotSource;
 import io.davit.controller.cluster.snapshot.SnapshotStore;
 import io.davit.controller.cluster.snapshot.Snapshots;
 import io.davit.controller.cluster.status.DriftWatch;
+import io.davit.controller.cluster.status.RemainingProblems;
 import io.davit.controller.engine.observe.LivePlanner;
 import io.davit.controller.engine.preflight.Preflight;
 import io.davit.controller.engine.run.Executor;
@@ -36,6 +37,7 @@ import io.davit.controller.fleet.enroll.HostRecord;
 import io.davit.controller.fleet.enroll.HostState;
 import io.davit.controller.fleet.enroll.Hosts;
 import io.davit.controller.fleet.health.EventLog;
+import io.davit.controller.fleet.health.HealthReports;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.Epoch;
 import io.davit.controller.model.spec.SpecReader;
@@ -141,6 +143,7 @@ public final class ClusterBench implements AutoCloseable {
                         snapshotStore,
                         bench.timer,
                         (_, _) -> {});
+        var health = new RemainingProblems(bench.fleet, new HealthReports(events), clock);
         var executor =
                 new Executor(
                         bench.fleet,
@@ -152,6 +155,7 @@ public final class ClusterBench implements AutoCloseable {
                         running,
                         new Epoch(1, new Random(1)),
                         planner,
+                        health,
                         bench.timer);
         operations = new Operations(executor, stored, bench.fleet);
         members = new StoredPoolMembers(changes, records);
@@ -163,6 +167,7 @@ public final class ClusterBench implements AutoCloseable {
                         planner,
                         new Preflight(bench.fleet),
                         new PlanChecks(bench.fleet, bench.material, bench.material, "0.1.0"),
+                        health,
                         new SnapshotSource(bench.fleet, snapshotStore),
                         operations,
                         new OperationIds(clock, new SecureRandom(), List.of()),

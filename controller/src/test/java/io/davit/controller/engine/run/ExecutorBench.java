@@ -90,6 +90,7 @@ public final class ExecutorBench {
                         running,
                         new Epoch(epoch, new Random(epoch)),
                         planner,
+                        _ -> List.of(),
                         bench.timer);
     }
 
@@ -107,6 +108,7 @@ public final class ExecutorBench {
                         running,
                         new Epoch(epoch, new Random(epoch)),
                         planner,
+                        _ -> List.of(),
                         bench.timer);
         return new Operations(runner, other, bench.fleet);
     }
