@@ -380,11 +380,7 @@ final class SimulatedWorld {
                             takenAddresses.contains(call.args().getOrDefault("address", ""))
                                     || hosts.stream()
                                             .anyMatch(it -> it.runs("load-balancer", "keepalived"));
-                    case "load-balancer virtual-ip" ->
-                            host.runs("load-balancer", "keepalived")
-                                    || !host.role(role)
-                                            .slots
-                                            .containsKey("load-balancer.keepalived-config");
+                    case "load-balancer virtual-ip" -> host.runs("load-balancer", "keepalived");
                     case "etcd health", "etcd member", "etcd numbers" -> etcd.serves(host);
                     case "etcd bootstrap-key" -> etcd.serves(host) && bootstrapKey;
                     case "control-plane ping", "control-plane readyz" -> serverAnswers(host);

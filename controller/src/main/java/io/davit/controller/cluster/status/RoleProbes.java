@@ -141,6 +141,11 @@ final class RoleProbes {
                 return RoleHealth.ok(role, ""); // replaced in withWorkerOfServer
             }
             for (String probe : PROBES.getOrDefault(role, List.of())) {
+                if (probe.equals(Watched.VIRTUAL_IP)
+                        && cluster.spec().cluster().endpoint().virtualIp().isEmpty()) {
+                    continue; // keepalived's configuration stays after the virtual IP leaves the
+                    // spec
+                }
                 var reading = reading(id, role, ProbeCall.of(probe));
                 if (reading.isEmpty()) {
                     return RoleHealth.notOk(role, "the host is offline");
