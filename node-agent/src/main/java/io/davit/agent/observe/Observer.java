@@ -116,6 +116,7 @@ public final class Observer {
             balancer(profile, host).ifPresent(inventory::setLoadBalancer);
             for (Unit unit : profile.units()) {
                 inventory.addAllObstacles(UnitAdditions.of(unit, true, host));
+                MissingK3sData.of(unit, host).ifPresent(inventory::addObstacles);
             }
         } else {
             inventory.addAllObstacles(Obstacles.of(profile, host));

@@ -18,7 +18,9 @@ final class EtcdProfile {
 
     static final Pattern DATA_DIR = Pattern.compile("[a-z0-9]{8}-[0-9a-f]{32}");
 
-    private static final String UNIT =
+    private static final String MEMBER = "/var/lib/etcd/{{data-dir}}/member";
+
+    private static final String TEMPLATE =
             """
             [Unit]
             Description=etcd, a member of a cluster kept by Davit
@@ -26,13 +28,12 @@ final class EtcdProfile {
             Wants=network-online.target
             After=network-online.target
             StartLimitIntervalSec=0
-            {{?joined}}AssertPathExists=/var/lib/etcd/{{data-dir}}/member
-
+            %s
             [Service]
             Type=notify
             User=etcd
             Group=etcd
-            ExecStart=/usr/local/bin/etcd --config-file /etc/etcd/etcd.yaml
+            %sExecStart=/usr/local/bin/etcd --config-file /etc/etcd/etcd.yaml
             Restart=always
             RestartSec=2
             TimeoutStartSec=0
@@ -41,6 +42,14 @@ final class EtcdProfile {
             [Install]
             WantedBy=multi-user.target
             """;
+
+    private static final String UNIT =
+            TEMPLATE.formatted(
+                    DataGuard.mounts("/var/lib/etcd"),
+                    "{{?joined}}" + DataGuard.directory(MEMBER, "etcd"));
+
+    private static final String UNIT_WITH_ASSERTION =
+            TEMPLATE.formatted("{{?joined}}AssertPathExists=" + MEMBER + "\n", "");
 
     /** A linearizable read: it fails without a quorum, and with an alarm such as NOSPACE. */
     private static final Probe HEALTH =
@@ -134,21 +143,25 @@ final class EtcdProfile {
                         CertificateSlot.of("etcd.peer", "/etc/etcd/pki/peer", "etcd", "etcd"))
                 .units(
                         new Unit(
-                                "etcd",
-                                "/etc/systemd/system/etcd.service",
-                                UNIT,
-                                List.of(
-                                        new UnitParameter("data-dir", DATA_DIR, false),
-                                        new UnitParameter(
-                                                "joined", Pattern.compile("true|false"), false)),
-                                // its own certificates etcd reads anew at each handshake, those
-                                // that it trusts at its start
-                                List.of(
                                         "etcd",
-                                        RestartInputs.ETCD_CONFIG,
-                                        "etcd.ca",
-                                        "etcd.peer-ca"),
-                                Unit.Guard.ETCD_QUORUM))
+                                        "/etc/systemd/system/etcd.service",
+                                        UNIT,
+                                        List.of(
+                                                new UnitParameter("data-dir", DATA_DIR, false),
+                                                new UnitParameter(
+                                                        "joined",
+                                                        Pattern.compile("true|false"),
+                                                        false)),
+                                        // its own certificates etcd reads anew at each handshake,
+                                        // those
+                                        // that it trusts at its start
+                                        List.of(
+                                                "etcd",
+                                                RestartInputs.ETCD_CONFIG,
+                                                "etcd.ca",
+                                                "etcd.peer-ca"),
+                                        Unit.Guard.ETCD_QUORUM)
+                                .replacing(UNIT_WITH_ASSERTION))
                 .actions(
                         // who joins, and the peer URLs of all others
                         membership(

@@ -26,7 +26,7 @@ final class K3sUnits {
             Wants=network-online.target
             After=network-online.target
             StartLimitIntervalSec=0
-
+            %3$s
             [Service]
             Type=notify
             EnvironmentFile=-/etc/default/%%N
@@ -41,7 +41,7 @@ final class K3sUnits {
             TimeoutStartSec=0
             Restart=always
             RestartSec=5s
-            ExecStartPre=-/sbin/modprobe br_netfilter
+            %4$sExecStartPre=-/sbin/modprobe br_netfilter
             ExecStartPre=-/sbin/modprobe overlay
             {{?users-anew}}ExecStartPre=-/bin/rm -f /var/lib/rancher/k3s/server/cred/passwd
             %2$sExecStart=/usr/local/bin/k3s %1$s
@@ -49,6 +49,15 @@ final class K3sUnits {
             [Install]
             WantedBy=multi-user.target
             """;
+
+    private static final String VOLUMES = "/var/lib/rancher/k3s/storage";
+
+    private static final String MOUNTS =
+            DataGuard.mounts(
+                    "/var/lib/rancher", "/var/lib/rancher/k3s", VOLUMES, "/var/lib/kubelet");
+
+    private static final String DATA_CHECKS =
+            DataGuard.directory(DataGuard.K3S_MARKER, "K3s") + DataGuard.fstabEntry(VOLUMES, "K3s");
 
     /** Of servers and agents alike. */
     static final Probe KUBELET = new Probe.LoopbackGet("kubelet", 10248, "/healthz", "ok");
@@ -173,7 +182,7 @@ final class K3sUnits {
 
     static Unit agent(List<String> inputs) {
         return unit("k3s-agent", "agent", List.of(RESTORES), inputs, FORGET_SERVERS)
-                .replacing(TEMPLATE.formatted("agent", ""));
+                .replacing(TEMPLATE.formatted("agent", "", "", ""));
     }
 
     private static Unit unit(
@@ -183,12 +192,13 @@ final class K3sUnits {
             List<String> inputs,
             String beforeStart) {
         return new Unit(
-                name,
-                "/etc/systemd/system/" + name + ".service",
-                TEMPLATE.formatted(command, beforeStart),
-                parameters,
-                inputs,
-                Unit.Guard.NONE);
+                        name,
+                        "/etc/systemd/system/" + name + ".service",
+                        TEMPLATE.formatted(command, beforeStart, MOUNTS, DATA_CHECKS),
+                        parameters,
+                        inputs,
+                        Unit.Guard.NONE)
+                .replacing(TEMPLATE.formatted(command, beforeStart, "", ""));
     }
 
     /**

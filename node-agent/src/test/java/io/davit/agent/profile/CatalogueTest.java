@@ -140,10 +140,10 @@ final class CatalogueTest {
         Unit unit = Catalogue.compiledIn().profile("etcd").orElseThrow().unit("etcd").orElseThrow();
         String dir = "abcd1234-" + "0".repeat(32);
         assertThat(unit.render(Map.of("data-dir", dir, "joined", "false")))
-                .doesNotContain("Assert")
+                .doesNotContain("Assert", "ExecStartPre")
                 .contains("StartLimitIntervalSec=0\n");
         assertThat(unit.render(Map.of("data-dir", dir, "joined", "true")))
-                .contains("AssertPathExists=/var/lib/etcd/" + dir + "/member\n");
+                .contains("test -d /var/lib/etcd/" + dir + "/member ||");
         for (var bad :
                 List.of(
                         Map.of("data-dir", dir),

@@ -188,6 +188,7 @@ final class FromWire {
             case OBSTACLE_KIND_LEFTOVER_NETWORK -> RoleInventory.Obstacle.Kind.LEFTOVER_NETWORK;
             case OBSTACLE_KIND_NOEXEC -> RoleInventory.Obstacle.Kind.NOEXEC;
             case OBSTACLE_KIND_CGROUPS -> RoleInventory.Obstacle.Kind.CGROUPS;
+            case OBSTACLE_KIND_DATA_MISSING -> RoleInventory.Obstacle.Kind.DATA_MISSING;
             case OBSTACLE_KIND_UNSPECIFIED, UNRECOGNIZED -> RoleInventory.Obstacle.Kind.OTHER;
         };
     }

@@ -273,6 +273,8 @@ public record RoleInventory(
             LEFTOVER_NETWORK("leftover network configuration: "),
             NOEXEC(""),
             CGROUPS(""),
+            /** An installed role has lost its data directory. */
+            DATA_MISSING(""),
             /** Of an agent that knows more kinds. */
             OTHER("");
 

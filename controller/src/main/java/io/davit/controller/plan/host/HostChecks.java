@@ -165,12 +165,17 @@ public final class HostChecks {
     }
 
     /**
-     * They may be meant, and what runs with them may have to be mended: no apply is refused for
-     * them.
+     * Reports the obstacles of an installed role. Only missing data blocks the plan, because an
+     * apply would write to the empty mount point. Additions to a service may be intended.
      */
     private static void additions(BoundHost host, Role role, PlanBuilder draft) {
         for (Obstacle added : host.inventory(role.text()).obstacles()) {
-            draft.added(Blocker.of(added.why(), added.remedy()).at(host.name(), role.text()));
+            if (added.kind() == Obstacle.Kind.DATA_MISSING) {
+                String ifLost = "; if the data is lost, run `davit repair " + host.name() + "`";
+                block(draft, host, role.text(), added.why(), added.remedy() + ifLost);
+            } else {
+                draft.added(Blocker.of(added.why(), added.remedy()).at(host.name(), role.text()));
+            }
         }
     }
 

@@ -162,6 +162,12 @@ class KnownCausesTest {
                             "\"overlayfs\" snapshotter cannot be enabled for \"/var/lib/rancher\"",
                             "does not support overlayfs"),
                     Map.entry("request cluster ID mismatch", "does not match the etcd cluster"),
+                    Map.entry(
+                            "the K3s data is missing: /var/lib/rancher/k3s/agent does not exist",
+                            "K3s data is not mounted"),
+                    Map.entry(
+                            "the etcd data is missing: /var/lib/etcd/a/member does not exist",
+                            "data of this etcd member"),
                     Map.entry("etcd.service: Assertion failed.", "data of this etcd member"),
                     Map.entry("GET /readyz answered 500: etcd failed", "no quorum"),
                     Map.entry("numbers: it has no leader", "no quorum"),

@@ -40,6 +40,21 @@ class HostChecksTest {
                 .containsExactly("w1");
     }
 
+    @Test
+    void missingK3sDataBlocksThePlan() {
+        var bench = new Bench(Specs.small(), 1);
+        var first = bench.plan();
+        bench.approve(first);
+        assertThat(bench.run(first, first.steps().size())).isEmpty();
+        var missing =
+                new Obstacle(Obstacle.Kind.DATA_MISSING, "/var/lib/rancher", "no data", "mount it");
+        bench.fleet.add(bench.id("w1"), "worker", missing);
+
+        assertThat(bench.plan().blockers())
+                .extracting(Blocker::remedy)
+                .containsExactly("mount it; if the data is lost, run `davit repair w1`");
+    }
+
     /** Simulated hosts have a fresh kernel's settings. */
     @Test
     void protectedKernelDefaultsHaveToBeThoseOfTheKubelet() {

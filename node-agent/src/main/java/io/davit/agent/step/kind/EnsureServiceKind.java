@@ -15,6 +15,7 @@ import io.davit.agent.step.context.StepContext;
 import io.davit.agent.step.context.StepEnded;
 import io.davit.agent.step.context.StepKind;
 import io.davit.agent.step.etcd.EtcdGuard;
+import io.davit.agent.step.os.DataBeforeStart;
 import io.davit.agent.step.os.ServiceControl;
 import io.davit.agent.system.UnitStatus;
 import io.davit.common.Names;
@@ -313,6 +314,9 @@ final class EnsureServiceKind implements StepKind {
                         ? restartBecause(ensure, profile, unit, inputs, before, work.host())
                         : List.of();
         boolean restart = !onlyReloads(unit, because);
+        if (!before.up() || restart) {
+            DataBeforeStart.ensure(unit, text, work);
+        }
         if (restart) {
             guard.ask(QuorumGuard.Action.RESTART, unit, ensure.getAllowDowntime());
         }

@@ -174,7 +174,7 @@ public final class ServiceControl {
                         now.asserted()
                                 ? "cannot start %s: the service exited immediately (%s)"
                                         .formatted(unit.name(), now.result())
-                                : "cannot start %s: its data directory is missing, although this etcd member has already joined its cluster"
+                                : "cannot start %s: an assertion of the unit failed"
                                         .formatted(unit.name()),
                         systemd.log(unit.name(), LOG_LINES));
             }

@@ -130,6 +130,15 @@ final class EarlierReleaseTest {
         }
     }
 
+    @Test
+    void theEtcdUnitOfTheReleasesIsKnown() {
+        var etcd = Catalogue.compiledIn().profile("etcd").orElseThrow().unit("etcd").orElseThrow();
+
+        assertThat(etcd.earlierVersions())
+                .extracting(Unit::templateDigest)
+                .contains("0b04c06049f079dbeae5c4d45809b66e29860a395f3b6d0c3ba2bdd4e1a5a82b");
+    }
+
     @ParameterizedTest
     @MethodSource(Releases.ALL)
     void theJournalKeepsTheEpochAndItsId(String release) throws IOException {

@@ -116,7 +116,7 @@ final class EnsureServiceTest {
 
         assertThat(harness.host.systemd().calls()).doesNotContain("restart etcd");
         assertThat(harness.host.read("/etc/systemd/system/etcd.service"))
-                .contains("AssertPathExists=/var/lib/etcd/" + EngineHarness.DATA_DIR + "/member\n");
+                .contains("test -d /var/lib/etcd/" + EngineHarness.DATA_DIR + "/member ||");
     }
 
     @Test
@@ -256,11 +256,21 @@ final class EnsureServiceTest {
     void aJoinedMemberWithoutItsDataSaysSo() throws Exception {
         Step[] steps = harness.bringUp();
         harness.run(java.util.Arrays.copyOf(steps, 7));
-        harness.host.systemd().failAssertions();
 
         Outcome outcome = harness.one(service(true, true));
 
         assertThat(outcome.getFailed().getWhy()).contains("its data directory is missing");
+        assertThat(harness.host.systemd().calls()).doesNotContain("start etcd");
+    }
+
+    @Test
+    void aFailedAssertionIsReportedWithTheLog() throws Exception {
+        harness.run(java.util.Arrays.copyOf(harness.bringUp(), 7));
+        harness.host.systemd().failAssertions();
+
+        Outcome outcome = harness.one(service(true, false));
+
+        assertThat(outcome.getFailed().getWhy()).contains("an assertion of the unit failed");
         assertThat(outcome.getFailed().getLogLinesList()).containsExactly("the last line of etcd");
     }
 

@@ -136,7 +136,7 @@ final class Established {
         for (Member member : membership.staying()) {
             if (context.host(member.host()).here()) {
                 var work = work(member, FirstStart.over(member));
-                dataDirectoryIsThere(member, work);
+                dataDirectoryIsThere(member);
                 dataAreThoseOfToday(member);
                 works.add(work);
             }
@@ -159,10 +159,10 @@ final class Established {
         return new MemberWork(context, draft, member, etcd.token(), start);
     }
 
-    private void dataDirectoryIsThere(Member member, MemberWork work) {
+    private void dataDirectoryIsThere(Member member) {
         var host = context.host(member.host());
-        boolean gone = work.service().change() == Change.START && !hasData(member);
-        if (gone) {
+        // Without its data, the unit is not stopped: systemd keeps retrying it.
+        if (!Membership.serves(context, member) && !hasData(member)) {
             draft.block(
                     Blocker.of(
                                     "the data directory of this etcd member is missing, and Davit"
