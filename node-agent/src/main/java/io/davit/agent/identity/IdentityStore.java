@@ -32,6 +32,9 @@ import java.util.stream.Stream;
  */
 public final class IdentityStore {
 
+    /** The directory for an identity that was issued to a machine with other IDs. */
+    public static final String STALE = "identity.stale";
+
     /** What the identity was renewed from. */
     private static final String BEFORE = "identity.old";
 
@@ -115,6 +118,44 @@ public final class IdentityStore {
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }
+    }
+
+    /** Returns the identity that was set aside as {@link #STALE}, if it is readable. */
+    public Optional<HostIdentity> stale() {
+        try {
+            return Optional.of(read(state.resolve(STALE)));
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the identity in use without changing any file, if it is readable. */
+    public Optional<HostIdentity> current() {
+        try {
+            return Optional.of(read(folder));
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Uses the stale identity again if this machine has its IDs again. An identity that was issued
+     * in between becomes the stale one.
+     */
+    public Optional<HostIdentity> restoreStale(Machine here) throws IOException {
+        var restored = stale().filter(it -> here.isSameAs(it.machine()));
+        if (restored.isPresent()) {
+            // After a crash between these moves, load() finds identity.new and finishes the swap.
+            Path fresh = state.resolve("identity.new");
+            Files.move(
+                    state.resolve(STALE),
+                    emptyFolder("identity.new"),
+                    StandardCopyOption.ATOMIC_MOVE);
+            setAside(STALE);
+            Files.move(fresh, folder, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFiles.syncDirectory(state);
+        }
+        return restored;
     }
 
     private static HostIdentity read(Path folder) throws IOException {

@@ -51,6 +51,19 @@ public record Machine(String machineId, String productUuid) {
         return Optional.empty();
     }
 
+    /** Returns whether both IDs are equal. Unlike {@link #differenceFrom}, a missing ID counts. */
+    public boolean isSameAs(Machine enrolled) {
+        return !machineId.isEmpty() && equals(enrolled);
+    }
+
+    /** Returns what to do about an identity that was issued to a machine with other IDs. */
+    public String remedyFor(Machine enrolled) {
+        return differs(productUuid, enrolled.productUuid) || !differs(machineId, enrolled.machineId)
+                ? "provide a new join token to enroll this machine as a new host"
+                : "if this is the original machine, write %s to /etc/machine-id and run `systemctl restart davit-agent`; if it is a clone, provide a new join token instead"
+                        .formatted(enrolled.machineId);
+    }
+
     private static boolean differs(String now, String then) {
         return !now.isEmpty() && !then.isEmpty() && !now.equals(then);
     }

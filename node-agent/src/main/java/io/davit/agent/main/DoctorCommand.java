@@ -2,6 +2,8 @@ package io.davit.agent.main;
 
 import io.davit.agent.doctor.HostDoctor;
 import io.davit.agent.doctor.TlsProbe;
+import io.davit.agent.identity.IdentityStore;
+import io.davit.agent.identity.Machine;
 import io.davit.agent.journal.Ledger;
 import io.davit.agent.journal.LedgerStore;
 import io.davit.agent.link.Address;
@@ -54,6 +56,7 @@ final class DoctorCommand {
                         ledger(asked.state()),
                         version,
                         new TlsProbe());
+        identity(asked.state());
         var all = new ArrayList<>(first);
         all.addAll(doctor.look(asked.roles(), listeners).findings());
         return new Diagnosis(all);
@@ -98,6 +101,15 @@ final class DoctorCommand {
                             "run this as root"));
         }
         return List.of();
+    }
+
+    private void identity(Path state) {
+        try {
+            IdentityCheck.of(new IdentityStore(state), Machine.read(Path.of("/")))
+                    .ifPresent(first::add);
+        } catch (IOException e) {
+            // Only root can read the product UUID and the identity; the ledger check reports that.
+        }
     }
 
     private Ledger ledger(Path state) {

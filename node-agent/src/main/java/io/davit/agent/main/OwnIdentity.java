@@ -33,7 +33,19 @@ final class OwnIdentity implements IdentityKeeper {
 
     /** The one on disk, else a new one; waits as long as that takes. */
     HostIdentity have() throws IOException, InterruptedException {
-        switch (identities.load(machine)) {
+        var found = identities.load(machine);
+        if (found instanceof Found.Nothing || found instanceof Found.Stale) {
+            var restored = identities.restoreStale(machine);
+            if (restored.isPresent()) {
+                LOG.info(
+                        "restored the identity of host {}: this machine has the machine-id {}"
+                                + " again",
+                        restored.get().hostId(),
+                        machine.machineId());
+                return restored.get();
+            }
+        }
+        switch (found) {
             case Found.Usable(HostIdentity identity) -> {
                 return identity;
             }
@@ -45,7 +57,7 @@ final class OwnIdentity implements IdentityKeeper {
                             + " Provide a new join token to enroll this machine as a new host",
                         stale.hostId(),
                         stale.why(),
-                        identities.setAside("identity.stale"));
+                        identities.setAside(IdentityStore.STALE));
             }
             case Found.Broken(String why) -> {
                 LOG.error("{}", why);
@@ -60,6 +72,13 @@ final class OwnIdentity implements IdentityKeeper {
                 identities.setAside("identity.broken");
             }
         }
+        identities
+                .stale()
+                .ifPresent(it ->
+                        LOG.warn(
+                                "the identity of host {} is set aside; {}",
+                                it.hostId(),
+                                machine.remedyFor(it.machine())));
         return enroller.enrol();
     }
 

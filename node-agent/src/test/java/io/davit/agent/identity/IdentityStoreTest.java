@@ -84,6 +84,42 @@ final class IdentityStoreTest {
     }
 
     @Test
+    void onlyTheOriginalMachineGetsAStaleIdentityBack() throws IOException {
+        var identity = identity(HERE);
+        store().save(identity);
+        store().setAside(IdentityStore.STALE);
+
+        assertThat(store().restoreStale(new Machine("bbbb", "1111-2222"))).isEmpty();
+        assertThat(store().restoreStale(new Machine("aaaa", "3333"))).isEmpty();
+        assertThat(store().restoreStale(new Machine("aaaa", ""))).isEmpty();
+        assertThat(store().restoreStale(new Machine("", "1111-2222"))).isEmpty();
+        assertThat(store().restoreStale(HERE)).contains(identity);
+        assertThat(store().load(HERE)).isEqualTo(new Found.Usable(identity));
+        assertThat(store().stale()).isEmpty();
+    }
+
+    @Test
+    void restoringAStaleIdentityKeepsTheOneIssuedInBetween() throws IOException {
+        var original = identity(HERE);
+        store().save(original);
+        store().setAside(IdentityStore.STALE);
+        var between = identity(new Machine("bbbb", "1111-2222"));
+        store().save(between);
+
+        assertThat(store().restoreStale(HERE)).contains(original);
+
+        assertThat(store().current()).contains(original);
+        assertThat(store().stale()).contains(between);
+    }
+
+    @Test
+    void aMachineWithAnotherProductUuidIsNotAdvisedToCopyTheMachineId() {
+        assertThat(new Machine("bbbb", "1111-2222").remedyFor(HERE))
+                .contains("write aaaa to /etc/machine-id");
+        assertThat(new Machine("bbbb", "3333").remedyFor(HERE)).doesNotContain("aaaa");
+    }
+
+    @Test
     void nothingIsNothing() throws IOException {
         assertThat(store().load(HERE)).isEqualTo(new Found.Nothing());
     }
