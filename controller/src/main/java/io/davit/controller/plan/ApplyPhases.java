@@ -6,6 +6,7 @@ import io.davit.controller.plan.context.PlanInput;
 import io.davit.controller.plan.context.Roles;
 import io.davit.controller.plan.context.StepIds;
 import io.davit.controller.plan.host.HostChecks;
+import io.davit.controller.plan.host.ReferenceChecks;
 import io.davit.controller.plan.membership.Binder;
 import io.davit.controller.plan.membership.Conversions;
 import io.davit.controller.plan.membership.Removals;
@@ -74,6 +75,7 @@ final class ApplyPhases {
             pauseBetweenVersions(cluster);
             stopIfWorkerWentOffline();
         }
+        checkReferences(current);
         checkDiskSpace(current);
         summarizeUpgrade(current);
     }
@@ -93,6 +95,7 @@ final class ApplyPhases {
             uninstallRemovedRoles(removals);
             releaseForceRemovedHosts(removals);
         }
+        checkReferences(cluster);
         checkDiskSpace(cluster);
     }
 
@@ -256,6 +259,10 @@ final class ApplyPhases {
 
     private void stopIfWorkerWentOffline() {
         Upgrade.checkCurrentBatch(input.rollout(), plan);
+    }
+
+    private void checkReferences(PlanContext cluster) {
+        ReferenceChecks.check(cluster, input.observed(), plan);
     }
 
     private void checkDiskSpace(PlanContext cluster) {

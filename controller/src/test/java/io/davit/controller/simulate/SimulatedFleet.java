@@ -135,6 +135,11 @@ public final class SimulatedFleet implements Agents {
         host(id).features = Set.of();
     }
 
+    /** The host lacks this file from now on. */
+    public synchronized void withoutFile(HostId id, String path) {
+        host(id).missingFiles.add(path);
+    }
+
     /** Puts user data on the host's disk. */
     public synchronized void store(HostId id, LocalPath data) {
         host(id).userData.add(data);

@@ -48,6 +48,9 @@ public final class SimulatedHost {
     /** Empty for the agent of an earlier release. */
     Set<AgentFeature> features = Set.of(AgentFeature.values());
 
+    /** Files that a spec may refer to and that this host lacks. */
+    final Set<String> missingFiles = new TreeSet<>();
+
     /** The user data on its disk. */
     final List<LocalPath> userData = new ArrayList<>();
 

@@ -376,6 +376,8 @@ final class SimulatedWorld {
         boolean ok =
                 switch (role + " " + call.probe()) {
                     case "host reaches" -> true;
+                    case "host file-missing" ->
+                            host.missingFiles.contains(call.args().getOrDefault("path", ""));
                     case "host address-taken" ->
                             takenAddresses.contains(call.args().getOrDefault("address", ""))
                                     || hosts.stream()

@@ -103,6 +103,8 @@ public final class Probes {
                 }
                 yield ProbeDetails.NONE;
             }
+            case Probe.FileMissing _ ->
+                    MissingFile.check(arguments.getOrDefault("path", ""), system.files());
             case Probe.LoopbackGet get -> loopback(get, deadline);
             case Probe.EtcdMember _ -> member(deadline);
             case Probe.EtcdKey key -> {

@@ -7,7 +7,10 @@ final class HostProfile {
 
     static Profile profile() {
         return new ProfileBuilder("host")
-                .probes(new Probe.Reaches("reaches"), new Probe.Taken("address-taken"))
+                .probes(
+                        new Probe.Reaches("reaches"),
+                        new Probe.Taken("address-taken"),
+                        new Probe.FileMissing("file-missing"))
                 .build();
     }
 }

@@ -43,6 +43,16 @@ public sealed interface Probe {
         }
     }
 
+    /** Succeeds only if the agent is sure that nothing exists at a path. Argument path. */
+    record FileMissing(String name) implements Probe {
+        private static final Pattern PATH = Pattern.compile("/[ -~]{1,1024}");
+
+        @Override
+        public Map<String, Pattern> arguments() {
+            return Map.of("path", PATH);
+        }
+    }
+
     /** GET over plain HTTP on 127.0.0.1; ok is 200 with this text in the body. */
     record LoopbackGet(String name, int port, String path, String expected) implements Probe {}
 

@@ -187,6 +187,7 @@ public record LivePlanner(
         observed =
                 new SystemWorkloadReadings(agents, timer)
                         .readInto(observed, spec, servers(cluster));
+        observed = new FileReadings(agents).readInto(observed, spec, approval);
         return new Facts(observed, catalog(cluster.spec(), observed));
     }
 

@@ -44,6 +44,12 @@ public record HostFacts(
     /** Those that k3s, etcd and agents are there for. */
     public static final Set<String> ARCHITECTURES = Set.of("amd64", "arm64");
 
+    /** The remedy for a host whose connection comes from an address that it does not have. */
+    public static final String NAT_REMEDY =
+            "Davit does not support hosts behind NAT, with either address; connect the host and the"
+                + " controller without address translation, for example in one network or through a"
+                + " VPN";
+
     public HostFacts {
         addresses = List.copyOf(addresses);
         interfaces = List.copyOf(interfaces);
@@ -51,6 +57,11 @@ public record HostFacts(
         listeningPorts = List.copyOf(listeningPorts);
         kernelDefaults = List.copyOf(kernelDefaults);
         rebootBecause = List.copyOf(rebootBecause);
+    }
+
+    /** Returns true if the host reported its addresses and this is not one of them. */
+    public boolean lacksAddress(String address) {
+        return !addresses.isEmpty() && !addresses.contains(address);
     }
 
     /** Nothing is published for what it says that it is. */

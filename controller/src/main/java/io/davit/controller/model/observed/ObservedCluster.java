@@ -19,6 +19,7 @@ import java.util.TreeMap;
  * @param takenAddresses addresses at which a machine answers that is none of the cluster's
  * @param lackingWorkloads names of what lacks Pods in kube-system; empty where nobody was asked, or
  *     could tell
+ * @param missingFiles files that the spec refers to and that a host reported as missing
  */
 public record ObservedCluster(
         Map<HostId, ObservedHost> hosts,
@@ -26,13 +27,15 @@ public record ObservedCluster(
         boolean nodesAreCut,
         EtcdVotes etcd,
         Set<String> takenAddresses,
-        Optional<Set<String>> lackingWorkloads) {
+        Optional<Set<String>> lackingWorkloads,
+        Map<HostId, Set<String>> missingFiles) {
 
     public ObservedCluster {
         var sorted =
                 new TreeMap<HostId, ObservedHost>(java.util.Comparator.comparing(HostId::toString));
         sorted.putAll(hosts);
         hosts = Collections.unmodifiableSortedMap(sorted);
+        missingFiles = Map.copyOf(missingFiles);
         takenAddresses = Set.copyOf(takenAddresses);
         lackingWorkloads = lackingWorkloads.map(Set::copyOf);
         nodes = nodes.map(map -> Collections.unmodifiableSortedMap(new TreeMap<>(map)));
@@ -43,24 +46,37 @@ public record ObservedCluster(
                 new TreeMap<>(java.util.Comparator.comparing(HostId::toString));
         hosts.forEach(host -> map.put(host.hostId(), host));
         return new ObservedCluster(
-                map, Optional.empty(), false, EtcdVotes.UNKNOWN, Set.of(), Optional.empty());
+                map,
+                Optional.empty(),
+                false,
+                EtcdVotes.UNKNOWN,
+                Set.of(),
+                Optional.empty(),
+                Map.of());
     }
 
     public ObservedCluster withNodes(Collection<NodeState> found) {
         SortedMap<String, NodeState> map = new TreeMap<>();
         found.forEach(node -> map.put(node.name(), node));
         return new ObservedCluster(
-                hosts, Optional.of(map), false, etcd, takenAddresses, lackingWorkloads);
+                hosts,
+                Optional.of(map),
+                false,
+                etcd,
+                takenAddresses,
+                lackingWorkloads,
+                missingFiles);
     }
 
     /** Returns a copy whose list of nodes is marked as incomplete. */
     public ObservedCluster withNodesCut() {
-        return new ObservedCluster(hosts, nodes, true, etcd, takenAddresses, lackingWorkloads);
+        return new ObservedCluster(
+                hosts, nodes, true, etcd, takenAddresses, lackingWorkloads, missingFiles);
     }
 
     public ObservedCluster with(EtcdVotes votes) {
         return new ObservedCluster(
-                hosts, nodes, nodesAreCut, votes, takenAddresses, lackingWorkloads);
+                hosts, nodes, nodesAreCut, votes, takenAddresses, lackingWorkloads, missingFiles);
     }
 
     /** The same with another view of one host. */
@@ -68,19 +84,24 @@ public record ObservedCluster(
         var next = new TreeMap<>(hosts);
         next.put(host.hostId(), host);
         return new ObservedCluster(
-                next, nodes, nodesAreCut, etcd, takenAddresses, lackingWorkloads);
+                next, nodes, nodesAreCut, etcd, takenAddresses, lackingWorkloads, missingFiles);
     }
 
     /** The same, and a stranger has this address. */
     public ObservedCluster withTakenAddress(String address) {
         return new ObservedCluster(
-                hosts, nodes, nodesAreCut, etcd, Set.of(address), lackingWorkloads);
+                hosts, nodes, nodesAreCut, etcd, Set.of(address), lackingWorkloads, missingFiles);
     }
 
     /** The same, and these lack Pods in kube-system. */
     public ObservedCluster withLackingWorkloads(Set<String> names) {
         return new ObservedCluster(
-                hosts, nodes, nodesAreCut, etcd, takenAddresses, Optional.of(names));
+                hosts, nodes, nodesAreCut, etcd, takenAddresses, Optional.of(names), missingFiles);
+    }
+
+    public ObservedCluster withMissingFiles(Map<HostId, Set<String>> files) {
+        return new ObservedCluster(
+                hosts, nodes, nodesAreCut, etcd, takenAddresses, lackingWorkloads, files);
     }
 
     public Optional<ObservedHost> host(HostId id) {

@@ -1,5 +1,6 @@
 package io.davit.controller.plan.membership;
 
+import io.davit.controller.model.observed.HostFacts;
 import io.davit.controller.model.observed.ObservedHost;
 import io.davit.controller.model.spec.ClusterSpec.HostSpec;
 import io.davit.controller.model.spec.Role;
@@ -280,15 +281,23 @@ public final class Binder {
                                 "no agent connects from %s; agent %s reports this address but connects from %s (unconfirmed: Davit cannot verify a reported address)"
                                         .formatted(
                                                 spec.address(), host.hostId(), host.peerAddress()),
-                                "Davit identifies a host by the source address of its connection;"
-                                    + " use that address in the spec, or fix the host's routing or"
-                                    + " NAT"))
+                                isBehindNat(host)
+                                        ? HostFacts.NAT_REMEDY
+                                        : "Davit identifies a host by the source address of its"
+                                              + " connection; use that address in the spec, or fix"
+                                              + " the host's routing"))
                 .orElseGet(() ->
                         blocker(
                                 spec,
                                 "no agent connects from " + spec.address(),
                                 "install the agent on that host, with a join token from `davit"
                                         + " token create`"));
+    }
+
+    private static boolean isBehindNat(ObservedHost host) {
+        return host.observation()
+                .filter(it -> it.facts().lacksAddress(host.peerAddress()))
+                .isPresent();
     }
 
     private static Optional<String> whyNot(ObservedHost host, HostSpec spec, String cluster) {

@@ -77,9 +77,9 @@ record ControllerKey(String name, String otherwise, String help) {
                     new ControllerKey(
                             "limits.connections-per-address",
                             "" + ControllerConfig.DEFAULT_CONNECTIONS_PER_ADDRESS,
-                            "Maximum number of connections from one IP address to each port. If"
-                                    + " many hosts share an address (NAT), set it to at least the"
-                                    + " number of those hosts."),
+                            "Maximum number of connections from one IP address to each port. Raise"
+                                + " it if many operators share an address. Hosts behind NAT cannot"
+                                + " join a cluster."),
                     new ControllerKey(
                             "limits.etcd-snapshots",
                             "" + ControllerConfig.DEFAULT_ETCD_SNAPSHOTS,

@@ -44,9 +44,12 @@ class AgentContractTest {
             Map.ofEntries(
                     entry("host probe address-taken", "each plan, while nobody has the virtual IP"),
                     entry("host argument address-taken address", "the same"),
+                    entry("host probe file-missing", "each plan, if the spec refers to files"),
+                    entry("host argument file-missing path", "the same"),
                     entry("control-plane probe log", "davit why"),
                     entry("etcd probe log", "davit why"),
                     entry("load-balancer probe log", "davit why"),
+                    entry("load-balancer probe keepalived-log", "davit why"),
                     entry("worker probe log", "davit why"),
                     entry("control-plane probe node-states", "each plan, if the agent is older"),
                     entry("control-plane probe node-page", "each plan, for what it is made of"),

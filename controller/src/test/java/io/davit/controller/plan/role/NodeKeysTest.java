@@ -107,6 +107,10 @@ class NodeKeysTest {
         assertThat(file(bench, WORKER.replace("w1", "w2"))).doesNotContainKey("flannel-iface");
 
         var own = bench("version: v1.34.1+k3s1\nagent: {flannel-iface: wg0}\n");
+        for (var host : own.spec.cluster().hosts()) {
+            own.fleet.facts(
+                    own.id(host.name()), f -> with(f, "eth0 " + host.address(), "wg0 10.0.0.5"));
+        }
         assertThat(file(own, SERVER)).containsEntry("flannel-iface", "wg0");
         assertThat(file(own, WORKER)).containsEntry("flannel-iface", "wg0");
     }

@@ -368,7 +368,8 @@ public class UpgradeTest {
                         false,
                         seen.etcd(),
                         seen.takenAddresses(),
-                        seen.lackingWorkloads());
+                        seen.lackingWorkloads(),
+                        Map.of());
 
         var plan =
                 bench.planner.plan(
