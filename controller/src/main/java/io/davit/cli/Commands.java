@@ -25,6 +25,7 @@ import io.davit.cli.doctor.DoctorCommand;
 import io.davit.cli.etcd.EtcdCommand;
 import io.davit.cli.host.AgentsCommand;
 import io.davit.cli.host.HostsCommand;
+import io.davit.cli.host.RepairCommand;
 import io.davit.cli.host.ReplaceCommand;
 import io.davit.cli.host.TokenCommand;
 import io.davit.cli.kubeconfig.KubeconfigCommand;
@@ -74,6 +75,7 @@ final class Commands {
                             List.of(
                                     Map.entry("token", TokenCommand.class),
                                     Map.entry("hosts", HostsCommand.class),
+                                    Map.entry("repair", RepairCommand.class),
                                     Map.entry("replace", ReplaceCommand.class),
                                     Map.entry("agents", AgentsCommand.class))),
                     new Group(

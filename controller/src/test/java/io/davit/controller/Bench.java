@@ -80,6 +80,9 @@ public final class Bench {
     public Optional<Intent.Restore> restore = Optional.empty();
     public Optional<Intent.Reboot> reboot = Optional.empty();
 
+    /** The repair to plan, if any. */
+    public Optional<Intent.Repair> repair = Optional.empty();
+
     /** Whose member leads, as etcd says. */
     public Optional<HostId> etcdLeader = Optional.empty();
 
@@ -158,6 +161,7 @@ public final class Bench {
                 .or(() -> snapshot)
                 .or(() -> takeDown.map(Intent.TakeDown::new))
                 .or(() -> reboot)
+                .or(() -> repair)
                 .or(() -> restore)
                 .orElse(only.isEmpty() ? new Intent.Apply() : new Intent.ChangeWorkers(only));
     }

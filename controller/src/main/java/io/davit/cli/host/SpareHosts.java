@@ -26,6 +26,13 @@ record SpareHosts(List<Host> hosts, ClusterSpec cluster) {
      * @throws CliException when there is none, or more than one that {@code with} could be
      */
     Host forPlaceOf(HostSpec host, String with) {
+        if (hosts.stream().anyMatch(it -> isCurrentMachine(it, host) && it.getConnected())) {
+            throw cannot(
+                    host,
+                    "its current machine is still connected",
+                    "to rebuild the host on that machine, run davit repair %s; to replace the machine, power it off first"
+                            .formatted(host.name()));
+        }
         if (!with.isEmpty()) {
             return named(host, with);
         }
@@ -87,6 +94,11 @@ record SpareHosts(List<Host> hosts, ClusterSpec cluster) {
     private boolean isAwaited(Host machine) {
         return cluster.hosts().stream()
                 .anyMatch(host -> host.address().equals(machine.getAddress()));
+    }
+
+    private boolean isCurrentMachine(Host machine, HostSpec host) {
+        return machine.getCluster().equals(cluster.name())
+                && machine.getNameInCluster().equals(host.name());
     }
 
     private static CliException cannot(HostSpec host, String cause, String remedy) {

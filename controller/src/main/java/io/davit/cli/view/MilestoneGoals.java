@@ -45,6 +45,7 @@ final class MilestoneGoals {
                         case "node-drain", "node-evict" -> eachBegins("draining HOSTS");
                         case "node-label" -> done("set the labels and taints of HOSTS");
                         case "node-delete" -> done("deleted the Node object of HOSTS");
+                        case "set-aside" -> done("set the old data aside on HOSTS");
                         case "member-promote" -> done("added HOSTS to etcd");
                         case "member-remove" -> done("removed HOSTS from etcd");
                         default -> Optional.empty();

@@ -43,6 +43,7 @@ final class PlanActions {
         START("+ Start"),
         CHANGE("~ Change"),
         RESTART("! Restart"),
+        REBUILD("! Rebuild"),
         REBOOT("! Reboot"),
         STOP("! Stop"),
         REMOVE("- Remove");
@@ -92,6 +93,10 @@ final class PlanActions {
         boolean starts = any(steps, service("start"));
         boolean stops = any(steps, service("stop"));
         boolean isNew = newHost || any(steps, kind("PrepareRole").or(kind("MarkJoined")));
+        if (any(steps, kind("RunAction").and(step -> step.getWhat().equals("set-aside")))) {
+            row(Action.REBUILD, role).hosts().add(host);
+            return;
+        }
         if (any(steps, kind("MakeMaterial")) || (starts && isNew)) {
             row(Action.CREATE, role).hosts().add(host);
             return;

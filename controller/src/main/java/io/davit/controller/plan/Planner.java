@@ -8,6 +8,7 @@ import io.davit.controller.plan.context.RunningVersions;
 import io.davit.controller.plan.host.OlderAgents;
 import io.davit.controller.plan.membership.Binder;
 import io.davit.controller.plan.membership.TakeDown;
+import io.davit.controller.plan.repair.HostRepair;
 import io.davit.controller.plan.rotation.CertificateRenewal;
 import io.davit.controller.plan.snapshot.SnapshotRestore;
 import io.davit.controller.plan.snapshot.SnapshotStep;
@@ -45,6 +46,7 @@ public final class Planner {
             case Intent.Snapshot snapshot -> SnapshotStep.plan(input, snapshot, plan);
             case Intent.Restore snapshot -> restore(input, snapshot, plan);
             case Intent.Reboot _ -> roles.reboots().plan(bind(input), plan);
+            case Intent.Repair repair -> new HostRepair(roles, bind(input), repair, plan).plan();
             case Intent.TakeDown(var data) ->
                     TakeDown.plan(Binder.leaveAll(input, plan), data, plan);
             case Intent.UpgradeAgents _ ->

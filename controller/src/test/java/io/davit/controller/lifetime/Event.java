@@ -35,6 +35,7 @@ record Event(Kind kind, long seed) {
         SERVICE_DIES(2),
         FILE_CHANGED(2),
         ETCD_DISK_LOST(1),
+        DATA_DAMAGED(3),
         MOST_MEMBERS_BURN(1),
         /** While one of the next steps is done. */
         CONTROLLER_DIES(6),

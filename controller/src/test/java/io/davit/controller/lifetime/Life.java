@@ -105,6 +105,7 @@ final class Life {
             case MOST_MEMBERS_BURN -> mostMembersBurn(random);
             case SERVICE_DIES -> damage(random, true);
             case FILE_CHANGED -> damage(random, false);
+            case DATA_DAMAGED -> damageData(random);
             case ETCD_DISK_LOST -> loseDisk(random);
             case CONTROLLER_DIES ->
                     world.controllerDiesAt(1 + random.nextInt(4 * SOON), random.nextBoolean());
@@ -293,6 +294,23 @@ final class Life {
             world.fleet.editAny(machine.get(), role.get().text(), random);
         }
         settle(operator.file);
+    }
+
+    /** Damages an etcd member's data or a K3s installation. */
+    private void damageData(Random random) {
+        var hosts = List.copyOf(operator.file.hosts().values());
+        var host = hosts.get(random.nextInt(hosts.size()));
+        var k3s = host.has(Role.CONTROL_PLANE) ? Role.CONTROL_PLANE : Role.WORKER;
+        var role =
+                host.has(Role.ETCD) && (!host.isNode() || random.nextBoolean()) ? Role.ETCD : k3s;
+        world.machine(host.name())
+                .filter(id ->
+                        world.fleet.isConnected(id) && world.fleet.roles(id).contains(role.text()))
+                .filter(id -> role != Role.ETCD || isMissable(id))
+                .ifPresent(id -> {
+                    world.fleet.damage(id, role.text());
+                    settle(operator.file);
+                });
     }
 
     private void loseDisk(Random random) {

@@ -6,6 +6,7 @@ import io.davit.controller.cluster.change.ClusterLifecycle.NothingToDo;
 import io.davit.controller.cluster.change.ClusterLifecycle.Refused;
 import io.davit.controller.cluster.change.ClusterLifecycle.Started;
 import io.davit.controller.cluster.change.RebootHosts;
+import io.davit.controller.cluster.change.RepairHost;
 import io.davit.controller.cluster.change.Request;
 import io.davit.controller.cluster.change.TakeSnapshot;
 import io.davit.controller.engine.operation.OperationRecord;
@@ -112,6 +113,11 @@ final class Operator {
                     remedies.follow(why, wishes);
                 }
             }
+            for (String host : remedies.repairs()) {
+                if (repair(host, remedies, wishes)) {
+                    seen.clear();
+                }
+            }
             var lost = remedies.lostMembers();
             if (!lost.isEmpty() && remove(lost, lost)) {
                 seen.clear();
@@ -201,6 +207,24 @@ final class Operator {
                     wishes.approve(plan);
                     return wishes.remove(members);
                 });
+    }
+
+    /** Runs {@code davit repair}, and returns whether it started. A refusal has remedies too. */
+    private boolean repair(String host, Remedies remedies, Wishes wishes) {
+        Function<String, Request> repair =
+                digest -> new RepairHost(ClusterFile.NAME, host, Set.of(), true, digest);
+        var answer = ask(repair.apply(""), "repair " + host);
+        if (answer instanceof AsksFirst(var plan)) {
+            answer = ask(repair.apply(plan.digest()), "repair " + host);
+        }
+        if (answer instanceof Started || world.isBusy()) {
+            idle();
+            return true;
+        }
+        if (answer instanceof Refused(var why)) {
+            remedies.follow(why, wishes);
+        }
+        return false;
     }
 
     /** Has all hosts boot anew, if nothing is in the way. */

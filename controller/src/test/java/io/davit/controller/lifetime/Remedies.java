@@ -20,6 +20,7 @@ final class Remedies {
     private ClusterFile goal;
     private Optional<ClusterFile> first = Optional.empty();
     private boolean restore;
+    private final Set<String> repairs = new TreeSet<>();
     private final Set<String> lostMembers = new TreeSet<>();
 
     Remedies(World world, ClusterFile goal) {
@@ -46,6 +47,13 @@ final class Remedies {
         return lost;
     }
 
+    /** Returns the hosts to repair, and forgets them. */
+    Set<String> repairs() {
+        var hosts = new TreeSet<>(repairs);
+        repairs.clear();
+        return hosts;
+    }
+
     void follow(List<Blocker> why, Wishes wishes) {
         String before = wishes.toString();
         why.forEach(it -> follow(it, wishes));
@@ -69,7 +77,12 @@ final class Remedies {
                         "remove the role etcd from (?!this host)(.+) and apply, then add the role"
                                 + " again");
         var version = find(why, "(?:set|with) (k3s|etcd)\\.version: (v?\\d+\\.\\d+)");
-        if (find(why, "--allow-downtime").isPresent()) {
+        var repair = find(why, "^(?!omit --replace).*`davit repair ([a-z0-9-]+)`");
+        if (repair.isPresent()) {
+            repairs.add(repair.get().group(1));
+        } else if (why.cause().endsWith("its data is damaged")) {
+            repairs.add(host); // as `davit why` advises for this log line
+        } else if (find(why, "--allow-downtime").isPresent()) {
             wishes.allowDowntime = true;
         } else if (find(why, "davit hosts remove").isPresent() && isGone(host)) {
             lostMembers.add(host);
@@ -121,11 +134,6 @@ final class Remedies {
             first = Optional.of(withVersionsOfToday());
         } else if (find(why, "^give it those roles again, or take it out").isPresent()) {
             first = Optional.of(goal.without(host));
-        } else if (find(
-                        why,
-                        "^mount the member's disk again; if the data is lost, remove the role etcd")
-                .isPresent()) {
-            first = Optional.of(withoutEtcd(goal, host));
         } else if (find(why, "^do not change which hosts have the role etcd").isPresent()) {
             first = Optional.of(accepted());
         } else if (find(

@@ -324,6 +324,11 @@ final class World {
         });
     }
 
+    /** Returns a number that grows with each start of the controller. */
+    long epoch() {
+        return epoch;
+    }
+
     void controllerDiesAt(int commit, boolean afterIt) {
         state.dieAt(commit, afterIt);
     }

@@ -110,6 +110,8 @@ final class SimulatedAgent {
                     world.etcd().hasQuorum()
                             ? world.tokens().takeRestored(host)
                             : new StepOutcome.Failed("no etcd member answers", List.of());
+            case AgentWork.RunAction work when work.action().equals("set-aside") ->
+                    setAside(command.role(), work.args().getOrDefault("name", ""));
             case AgentWork.RunAction work -> action(role, work);
             case AgentWork.RemoveRole work -> remove(command.role(), work);
             case AgentWork.Reboot work -> world.reboots().begin(host, work, now);
@@ -125,6 +127,33 @@ final class SimulatedAgent {
                 || work instanceof EnsureCertificate
                 || work instanceof EnsureService service
                         && service.desired() == AgentWork.Desired.RUNNING;
+    }
+
+    private StepOutcome setAside(String roleName, String name) {
+        var role = host.role(roleName);
+        if (role.dataDirectories.contains(name)) {
+            return new StepOutcome.Unchanged();
+        }
+        if (roleName.equals("etcd") && world.etcd().names().contains(host.id.value())) {
+            world.violation(
+                    "the data of " + host.address + " is set aside while it is an etcd member");
+        }
+        role.units
+                .values()
+                .forEach(unit -> {
+                    unit.started = false;
+                    unit.enabled = false;
+                    unit.hung = false;
+                    unit.startedWith = new TreeMap<>();
+                });
+        if (roleName.equals("control-plane")) {
+            role.slots.keySet().removeIf(slot -> slot.matches(".*(-ca-cert|-ca-key|service-key)"));
+            role.prepared = false;
+        }
+        role.damaged = false;
+        role.dataDirectories.removeIf(directory -> !directory.startsWith("set-aside-"));
+        role.dataDirectories.add(name);
+        return new StepOutcome.Changed("moved the state to " + name);
     }
 
     private StepOutcome remove(String roleName, AgentWork.RemoveRole work) {
@@ -193,7 +222,9 @@ final class SimulatedAgent {
             return new StepOutcome.Failed("cannot fetch " + work.name(), List.of());
         }
         String former = work.parameters().getOrDefault("former", "");
-        role.dataDirectories.removeIf(other -> !other.equals(former));
+        role.dataDirectories.removeIf(
+                other -> !other.equals(former) && !other.startsWith("set-aside-"));
+        role.damaged = false;
         role.dataDirectories.add(directory);
         return new StepOutcome.Changed("made " + directory);
     }
@@ -303,6 +334,9 @@ final class SimulatedAgent {
                     .ifPresent(it -> it.startedWith = new TreeMap<>());
             return stopped;
         }
+        if (role.damaged) {
+            return new StepOutcome.Failed(work.unit() + " exited: its data is damaged", List.of());
+        }
         role.installed = true;
         var unit = role.units.computeIfAbsent(work.unit(), _ -> new SimulatedHost.Unit());
         Map<String, String> inputs = host.inputs(roleName, work.unit(), work.parameters());
@@ -354,7 +388,7 @@ final class SimulatedAgent {
             boolean empty =
                     "true".equals(unit.parameters.get("joined"))
                             && !role.dataDirectories.contains(unit.parameters.get("data-dir"));
-            if (unit.enabled && !unit.started && !empty) {
+            if (unit.enabled && !unit.started && !empty && !role.damaged) {
                 role.drained.clear();
                 start(roleName, name, unit);
             }
@@ -366,6 +400,10 @@ final class SimulatedAgent {
         var role = host.role(roleName);
         world.versions().starts(host, role, name, unit);
         unit.started = true;
+        unit.hung = false;
+        if (name.equals("haproxy")) {
+            role.maintenance.clear();
+        }
         unit.read = new TreeMap<>();
         role.slots.forEach((slot, file) -> unit.read.put(slot, file.content));
         unit.starts++;

@@ -182,7 +182,7 @@ final class SimulatedEtcd {
 
     private Optional<Member> memberOf(SimulatedHost host) {
         return host.unit(ROLE, "etcd")
-                .filter(unit -> unit.started)
+                .filter(unit -> unit.started && !unit.hung)
                 .map(unit -> disks.get(unit.parameters.get("data-dir")))
                 .flatMap(id -> find(it -> it.id.equals(id)));
     }

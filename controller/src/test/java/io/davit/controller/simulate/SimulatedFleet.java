@@ -343,6 +343,36 @@ public final class SimulatedFleet implements Agents {
         host(id).role("etcd").dataDirectories.clear();
     }
 
+    /** Damages a role's data, so that its service exits and cannot start again. */
+    public synchronized void damage(HostId id, String role) {
+        var damaged = host(id).role(role);
+        damaged.damaged = true;
+        damaged.units
+                .values()
+                .forEach(unit -> {
+                    unit.started = false;
+                    unit.diedAt = Optional.of(timer.now());
+                });
+    }
+
+    public synchronized boolean isDamaged(HostId id) {
+        return host(id).roles.values().stream().anyMatch(role -> role.damaged);
+    }
+
+    /** Suspends a service, as SIGSTOP does. */
+    public synchronized void hang(HostId id, String role, String unit) {
+        host(id).role(role).unit(unit).hung = true;
+    }
+
+    /** Puts a backend of a load balancer in maintenance, as an administrator can. */
+    public synchronized void putInMaintenance(HostId id, String server) {
+        host(id).role("load-balancer").maintenance.add(server);
+    }
+
+    public synchronized List<String> dataDirectories(HostId id, String role) {
+        return List.copyOf(host(id).role(role).dataDirectories);
+    }
+
     /** How often a unit was started on a host. */
     public synchronized int starts(HostId id, String role, String unit) {
         return host(id).unit(role, unit).map(u -> u.starts).orElse(0);

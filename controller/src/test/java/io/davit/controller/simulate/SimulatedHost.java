@@ -82,6 +82,13 @@ public final class SimulatedHost {
     static final class Role {
         boolean prepared;
         boolean installed;
+
+        /** Its data is damaged, so its service exits at every start. */
+        boolean damaged;
+
+        /** Backends of this load balancer that an administrator put in maintenance. */
+        final TreeSet<String> maintenance = new TreeSet<>();
+
         final Map<String, Slot> slots = new TreeMap<>();
         final Map<String, Unit> units = new TreeMap<>();
         final Map<String, ArtifactState> artifacts = new TreeMap<>();
@@ -124,6 +131,10 @@ public final class SimulatedHost {
     static final class Unit {
         boolean started;
         boolean enabled;
+
+        /** systemd reports the unit as active, but it does not respond. */
+        boolean hung;
+
         Map<String, String> parameters = new TreeMap<>();
         Map<String, String> startedWith = new TreeMap<>();
 
@@ -165,7 +176,7 @@ public final class SimulatedHost {
     }
 
     boolean runs(String role, String unit) {
-        return unit(role, unit).map(u -> u.started).orElse(false);
+        return unit(role, unit).map(u -> u.started && !u.hung).orElse(false);
     }
 
     /** What a unit's inputs are now; of parameters only those that restart it. */
@@ -301,10 +312,12 @@ public final class SimulatedHost {
                                 "loaded",
                                 !state.started
                                         ? "inactive"
-                                        : world.ready(this, unit) && !state.notifiesLate
-                                                ? world.seenActive(this)
-                                                : "activating",
-                                "",
+                                        : state.hung
+                                                ? "active"
+                                                : world.ready(this, unit) && !state.notifiesLate
+                                                        ? world.seenActive(this)
+                                                        : "activating",
+                                role.damaged ? "auto-restart" : "",
                                 state.enabled,
                                 state.startedWith,
                                 inputs(name, unit, state.parameters),

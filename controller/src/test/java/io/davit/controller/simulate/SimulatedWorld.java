@@ -287,7 +287,10 @@ final class SimulatedWorld {
         for (SimulatedHost server : hosts) {
             String name = nodeName(server);
             if (!name.isEmpty()) {
-                String status = serverAnswers(server) ? "UP" : "DOWN";
+                String status =
+                        role.maintenance.contains(name)
+                                ? "MAINT"
+                                : serverAnswers(server) ? "UP" : "DOWN";
                 backends.put(
                         name, new BackendState(name, status, "", 0, role.drained.contains(name)));
             }
@@ -298,6 +301,7 @@ final class SimulatedWorld {
     private boolean backendUp(SimulatedHost balancer, String name) {
         return balancer.runs("load-balancer", "haproxy")
                 && !balancer.role("load-balancer").drained.contains(name)
+                && !balancer.role("load-balancer").maintenance.contains(name)
                 && hosts.stream().anyMatch(h -> nodeName(h).equals(name) && serverAnswers(h));
     }
 
@@ -426,6 +430,9 @@ final class SimulatedWorld {
                             "load-balancer keepalived-log" ->
                             true;
                     case "worker kubelet" -> host.runs("worker", "k3s-agent");
+                    case "control-plane kubelet" -> host.runs("control-plane", "k3s");
+                    case "load-balancer backends" ->
+                            hosts.stream().anyMatch(it -> backendUp(host, nodeName(it)));
                     case "worker endpoint" -> anyServer();
                     case "load-balancer haproxy-serving" -> host.runs("load-balancer", "haproxy");
                     case "load-balancer keepalived-serving" ->

@@ -2,6 +2,7 @@ package io.davit.agent.profile;
 
 import io.davit.common.Names;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -132,6 +133,48 @@ public sealed interface Action {
             ENABLE_DOWNGRADE,
             /** They get that of what the members run again. */
             CANCEL_DOWNGRADE
+        }
+    }
+
+    /**
+     * Stops the role's service and moves its state into a new subdirectory, for {@code davit
+     * repair}.
+     *
+     * @param directory the directory that contains the state and receives the subdirectory
+     * @param state matches the names of the entries in {@code directory} that are moved
+     * @param kept paths inside those entries that stay in place, relative to {@code directory}
+     * @param checkpoints absolute paths of small files elsewhere that are moved as well
+     * @param passwordFile a file that is moved only if it contains no usable password
+     */
+    record SetAside(
+            String directory,
+            Pattern state,
+            List<String> kept,
+            List<String> checkpoints,
+            Optional<String> passwordFile)
+            implements Action {
+
+        /** Matches the subdirectories, including those of an interrupted action. */
+        public static final String DIRECTORIES = "set-aside-[0-9]+(\\.partial)?";
+
+        public SetAside {
+            kept = List.copyOf(kept);
+            checkpoints = List.copyOf(checkpoints);
+        }
+
+        @Override
+        public String name() {
+            return "set-aside";
+        }
+
+        @Override
+        public Map<String, Pattern> arguments() {
+            return Map.of("name", Pattern.compile("set-aside-[1-9][0-9]{0,8}"));
+        }
+
+        @Override
+        public Duration deadline() {
+            return Duration.ofMinutes(10);
         }
     }
 }

@@ -106,6 +106,7 @@ final class ControlPlaneProfile {
                                 "label",
                                 Task.LABEL,
                                 Map.of("labels-and-taints", LABELS_AND_TAINTS, "uid", UID_OR_NONE)),
+                        K3sUnits.SET_ASIDE,
                         new Action.JobTask("run-job", Duration.ofHours(1)),
                         new Action.BootstrapTask(
                                 "admit-next-token",
@@ -119,6 +120,7 @@ final class ControlPlaneProfile {
                                 "take-restored-datastore",
                                 DATASTORE,
                                 Action.BootstrapTask.Task.TAKE_RESTORED))
+                .dataDirectories(K3sUnits.SET_ASIDE.directory())
                 .leftovers(K3sUnits.leftovers("k3s"))
                 .issued(K3sUnits.serverCertificates())
                 .build();

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -92,7 +93,10 @@ final class EtcdProfile {
     private static final UserData USER_DATA =
             new UserData(
                     List.of(),
-                    List.of(UserData.Area.of(DATA, DATA_DIR + "|\\.restoring")),
+                    List.of(
+                            UserData.Area.of(
+                                    DATA,
+                                    DATA_DIR + "|\\.restoring|" + Action.SetAside.DIRECTORIES)),
                     List.of());
 
     private EtcdProfile() {}
@@ -170,6 +174,7 @@ final class EtcdProfile {
                                 Map.of(
                                         "others",
                                         Pattern.compile(PEER_URL + "(," + PEER_URL + "){0,7}"))),
+                        new Action.SetAside(DATA, DATA_DIR, List.of(), List.of(), Optional.empty()),
                         membership("member-promote", Task.PROMOTE, Map.of()),
                         membership("member-remove", Task.REMOVE, Map.of()),
                         new Action.EtcdTask(

@@ -2,6 +2,7 @@ package io.davit.agent.profile;
 
 import io.davit.agent.profile.UserData.Area;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -98,7 +99,9 @@ final class K3sUnits {
             new UserData(
                     List.of(
                             Area.of("/var/lib/rancher", "k3s|" + Pattern.quote(UserData.NOTE)),
-                            Area.of("/var/lib/rancher/k3s", "agent|data|server|storage"),
+                            Area.of(
+                                    "/var/lib/rancher/k3s",
+                                    "agent|data|server|storage|" + Action.SetAside.DIRECTORIES),
                             Area.of("/var/lib/rancher/k3s/storage", "")),
                     List.of(
                             Area.of("/etc/rancher", "k3s|node"),
@@ -114,6 +117,30 @@ final class K3sUnits {
                                     "(ccm|coredns|local-storage|rolebindings|runtimes|traefik)\\.yaml"
                                         + "|metrics-server")),
                     List.of("/var/lib/longhorn"));
+
+    /**
+     * The state that K3s can rebuild from its binary, its configuration and the datastore. The kept
+     * paths are those where users add files. The kubelet does not start with a damaged checkpoint.
+     */
+    static final Action.SetAside SET_ASIDE =
+            new Action.SetAside(
+                    "/var/lib/rancher/k3s",
+                    Pattern.compile("agent|data|server"),
+                    List.of(
+                            "agent/images",
+                            "agent/pod-manifests",
+                            "agent/etc/kubelet.conf.d",
+                            "agent/etc/containerd/config.toml.tmpl",
+                            "agent/etc/containerd/config-v3.toml.tmpl",
+                            "agent/etc/containerd/config.toml.d",
+                            "agent/etc/containerd/config-v3.toml.d",
+                            "server/logs",
+                            "server/manifests",
+                            "server/static"),
+                    List.of(
+                            "/var/lib/kubelet/cpu_manager_state",
+                            "/var/lib/kubelet/memory_manager_state"),
+                    Optional.of("/etc/rancher/node/password"));
 
     private K3sUnits() {}
 

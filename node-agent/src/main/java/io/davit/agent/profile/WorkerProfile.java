@@ -45,6 +45,8 @@ final class WorkerProfile {
                         new Probe.UnitActive("unit", "k3s-agent"),
                         K3sUnits.KUBELET,
                         new Probe.OwnEndpoint("own-endpoint", K3sUnits.CONFIG, K3sUnits.TOKEN))
+                .actions(K3sUnits.SET_ASIDE)
+                .dataDirectories(K3sUnits.SET_ASIDE.directory())
                 .leftovers(K3sUnits.leftovers("k3s-agent"))
                 .issued(K3sUnits.AGENT_CERTIFICATES)
                 .build();

@@ -23,6 +23,7 @@ import io.davit.controller.plan.context.RunningVersions;
 import io.davit.controller.plan.material.CredentialRotation;
 import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Bindings;
+import io.davit.controller.plan.step.BoundHost;
 import io.davit.controller.plan.step.Catalog;
 import io.davit.controller.plan.step.ClusterRecord;
 import io.davit.controller.plan.step.FirstServer;
@@ -72,6 +73,10 @@ public record LivePlanner(
                 switch (approval.intent()) {
                     case Intent.Snapshot it -> observeHost(cluster, it.host());
                     case Intent.Reboot _ -> observeForReboot(cluster);
+                    case Intent.Repair _ -> {
+                        var observed = observeForRepair(cluster);
+                        yield new Facts(observed, catalog(cluster.spec(), observed));
+                    }
                     default -> observeAll(cluster, approval);
                 };
         return compute(began, input(cluster, facts, approval, rollout));
@@ -138,6 +143,20 @@ public record LivePlanner(
         return new Intent.Reboot(boots);
     }
 
+    /**
+     * Decides how to repair a host that has a machine.
+     *
+     * @param roles the roles to repair even if they are healthy; empty for the unhealthy roles
+     */
+    public RepairDiagnosis.Result diagnose(AcceptedCluster cluster, HostSpec host, Set<Role> roles)
+            throws InterruptedException {
+        var observed = observeForRepair(cluster);
+        var machine = cluster.bindings().host(host.name()).flatMap(observed::host).orElseThrow();
+        return new RepairDiagnosis(
+                        new RepairReadings(agents), cluster, observed, new BoundHost(host, machine))
+                .decide(roles);
+    }
+
     /** Returns the versions that the cluster's credentials have after this rotation. */
     public LeastVersions versionsAfter(
             CredentialRotation rotation, ClusterRecord record, String cluster) {
@@ -162,6 +181,21 @@ public record LivePlanner(
         return new Facts(
                 new EtcdReadings(agents).readInto(observed, members(cluster), TIMEOUT),
                 NO_DOWNLOADS);
+    }
+
+    private ObservedCluster observeForRepair(AcceptedCluster cluster) throws InterruptedException {
+        var started =
+                new StartingServers(agents)
+                        .readInto(hosts().all(cluster), servers(cluster), TIMEOUT);
+        var probed = new RepairReadings(agents).readInto(started, cluster.bindings());
+        var members =
+                cluster.record().etcd().members().stream()
+                        .flatMap(member -> probed.host(member.hostId()).stream())
+                        .filter(host -> RepairReadings.isActive(host, Role.ETCD))
+                        .map(ObservedHost::hostId)
+                        .toList();
+        var observed = new NodeReadings(agents).readInto(probed, servers(cluster), TIMEOUT);
+        return new EtcdReadings(agents).readInto(observed, members, TIMEOUT);
     }
 
     private Facts observeAll(AcceptedCluster cluster, Approval approval)

@@ -40,6 +40,7 @@ final class FromWire {
 
     private static Optional<AgentFeature> feature(io.davit.proto.agent.v1.AgentFeature feature) {
         return switch (feature) {
+            case AGENT_FEATURE_SETS_DATA_ASIDE -> Optional.of(AgentFeature.SETS_DATA_ASIDE);
             case AGENT_FEATURE_KEEPS_VOLUMES -> Optional.of(AgentFeature.KEEPS_VOLUMES);
             case AGENT_FEATURE_PAGES_NODES -> Optional.of(AgentFeature.PAGES_NODES);
             case AGENT_FEATURE_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();

@@ -4,6 +4,9 @@ package io.davit.controller.model.observed;
 public enum AgentFeature {
     /** The removal of a role erases volumes only if the step says so. */
     KEEPS_VOLUMES,
+    /** The agent has the action {@code set-aside}, and reports the directories that it creates. */
+    SETS_DATA_ASIDE,
+
     /** The agent lists nodes page by page, without a limit. */
     PAGES_NODES
 }

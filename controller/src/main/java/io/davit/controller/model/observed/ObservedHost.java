@@ -75,6 +75,11 @@ public record ObservedHost(
                 enrolment);
     }
 
+    /** Returns a copy in which this unit runs but is not ready, whatever systemd reports. */
+    public ObservedHost withUnready(String role, String unit) {
+        return with(role, inventory -> inventory.withUnready(unit));
+    }
+
     /** The same, and this unit of a role has been stopped. */
     public ObservedHost withStopped(String role, String unit) {
         return with(role, inventory -> inventory.withStopped(unit));
@@ -90,7 +95,8 @@ public record ObservedHost(
         return with(role, _ -> RoleInventory.absent(role));
     }
 
-    private ObservedHost with(String role, UnaryOperator<RoleInventory> change) {
+    /** Returns a copy with a changed inventory of one role. */
+    public ObservedHost with(String role, UnaryOperator<RoleInventory> change) {
         return new ObservedHost(
                 hostId,
                 peerAddress,

@@ -70,6 +70,10 @@ public record RoleInventory(
         return with(unit, UnitState::ready);
     }
 
+    RoleInventory withUnready(String unit) {
+        return with(unit, state -> state.in("activating", state.enabled()));
+    }
+
     RoleInventory withStopped(String unit) {
         return with(unit, UnitState::stopped);
     }

@@ -64,6 +64,26 @@ public record ClusterSpec(
         return with(upgrade, other);
     }
 
+    /** Returns a copy with other versions of K3s and etcd. */
+    public ClusterSpec withVersions(K3sVersion k3s, EtcdVersion etcd) {
+        return new ClusterSpec(
+                name,
+                k3s,
+                server,
+                agent,
+                etcd,
+                etcdSettings,
+                snapshots,
+                upgrade,
+                network,
+                endpoint,
+                loadBalancerPort,
+                registries,
+                pools,
+                spareAfter,
+                hosts);
+    }
+
     /** The same where nothing of the file's holds up a host's turn. */
     public ClusterSpec unhindered() {
         return with(upgrade.unhindered(), hosts);

@@ -78,6 +78,11 @@ public record PlanContext(
                 approval);
     }
 
+    /** Returns a copy in which no server reports the nodes. */
+    public PlanContext withoutApi() {
+        return changed(spec, hosts, losing, Optional.empty(), material, approval);
+    }
+
     /** The same where work may be planned for these hosts alone. */
     public PlanContext only(Set<String> names) {
         return changed(spec, hosts, losing, nodes, material, approval.only(names));

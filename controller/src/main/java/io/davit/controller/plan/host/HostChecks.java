@@ -59,6 +59,7 @@ public final class HostChecks {
             }
             var facts = host.observed().observation().orElseThrow().facts();
             clock(host, draft);
+            SetAside.warn(host, draft);
             agent(host, draft);
             for (Role role : host.ownRoles()) {
                 if (!host.inventory(role.text()).installed()) {

@@ -8,6 +8,7 @@ import io.davit.controller.model.spec.ClusterSpec.HostSpec;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanInput;
+import io.davit.controller.plan.step.Action;
 import io.davit.controller.plan.step.AgentWork;
 import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.Effect;
@@ -37,6 +38,23 @@ public final class OlderAgents {
         }
         if (input.observed().nodesAreCut()) {
             protectUnlistedNodes(input, draft);
+        }
+        requireSetAside(input, draft);
+    }
+
+    /** An older agent would refuse the step after the host's etcd member has been removed. */
+    private static void requireSetAside(PlanInput input, PlanBuilder draft) {
+        for (Step step : draft.steps()) {
+            var host = step.hostId().flatMap(input.observed()::host);
+            if (step.runs(Action.SET_ASIDE)
+                    && host.filter(it -> it.supports(AgentFeature.SETS_DATA_ASIDE)).isEmpty()) {
+                draft.block(
+                        Blocker.of(
+                                        "cannot repair the host: its agent is too old to set data"
+                                                + " aside",
+                                        "run `davit agents upgrade` first")
+                                .at(step.host()));
+            }
         }
     }
 

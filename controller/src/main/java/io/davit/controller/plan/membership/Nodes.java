@@ -45,6 +45,11 @@ public final class Nodes {
         this.servers = running.isEmpty() ? others(context) : running;
     }
 
+    /** Adds the steps that set the labels and taints of the nodes that the plan may change. */
+    public static void label(PlanContext context, PlanBuilder draft) {
+        new Nodes(context, draft).label();
+    }
+
     /** Those that will run by then; where none will, those that do until they leave. */
     private static List<BoundHost> others(PlanContext context) {
         var coming = context.here(Role.CONTROL_PLANE);

@@ -59,7 +59,8 @@ final class Replacements {
                     spec,
                     "its current machine (%s) is still connected from %s"
                             .formatted(old.get().hostId(), old.get().peerAddress()),
-                    "omit --replace, or power off that machine first");
+                    "omit --replace, or power off that machine first; to rebuild the host on its current machine, run `davit repair %s`"
+                            .formatted(spec.name()));
         }
         if (spec.pool().isPresent()) {
             return blocker(

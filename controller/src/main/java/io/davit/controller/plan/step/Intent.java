@@ -4,6 +4,7 @@ import io.davit.common.HostId;
 import io.davit.common.Kind;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -101,6 +102,15 @@ public sealed interface Intent {
 
         public UpgradeAgents {
             health = Collections.unmodifiableSortedMap(new TreeMap<>(health));
+        }
+    }
+
+    /** Rebuilds or restarts roles of one host, and restarts nothing on other hosts. */
+    @Kind("Repair")
+    record Repair(String host, HostId hostId, List<RoleRepair> roles) implements Intent {
+
+        public Repair {
+            roles = List.copyOf(roles);
         }
     }
 

@@ -43,6 +43,7 @@ public final class AccessTable {
         operator(clusters + "Remove", AccessLevel.ADMIN, Optional.of(PLANNING));
         operator(clusters + "RemoveHosts", AccessLevel.MAINTAINER, Optional.of(PLANNING));
         operator(clusters + "RebootHosts", AccessLevel.MAINTAINER, Optional.of(PLANNING));
+        operator(clusters + "RepairHost", AccessLevel.MAINTAINER, Optional.of(PLANNING));
         operator(clusters + "GetSpec", AccessLevel.VIEWER, Optional.of(QUICK));
         operator(clusters + "Kubeconfig", AccessLevel.VIEWER, Optional.of(QUICK));
 
@@ -136,6 +137,7 @@ public final class AccessTable {
                         "davit.operator.v1.Clusters/List",
                         "davit.operator.v1.Clusters/RemoveHosts",
                         "davit.operator.v1.Clusters/RebootHosts",
+                        "davit.operator.v1.Clusters/RepairHost",
                         "davit.operator.v1.Clusters/Kubeconfig",
                         "davit.operator.v1.EtcdSnapshots/Take",
                         "davit.operator.v1.EtcdSnapshots/List",

@@ -31,6 +31,7 @@ final class CallTitles {
             case TAKE_RESTORED_DATASTORE -> "prepare K3s for the restored etcd data";
             case RUN_JOB ->
                     "run a Job from CronJob %s/%s".formatted(call.args().get("namespace"), name);
+            case SET_ASIDE -> "stop the service and move its data to " + name;
             case MEMBER_ADD -> "add " + host + " to etcd as a learner";
             case MEMBER_PROMOTE -> "promote " + host + " to a voting etcd member";
             case MEMBER_REMOVE -> "remove etcd member " + host;

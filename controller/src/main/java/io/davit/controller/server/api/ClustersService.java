@@ -11,6 +11,7 @@ import io.davit.controller.cluster.change.ApplySpec;
 import io.davit.controller.cluster.change.ClusterLifecycle;
 import io.davit.controller.cluster.change.RebootHosts;
 import io.davit.controller.cluster.change.RemoveHosts;
+import io.davit.controller.cluster.change.RepairHost;
 import io.davit.controller.cluster.change.Request;
 import io.davit.controller.cluster.change.TakeDownCluster;
 import io.davit.controller.cluster.credentials.ClientCertificates;
@@ -19,6 +20,7 @@ import io.davit.controller.cluster.credentials.KubernetesUser;
 import io.davit.controller.cluster.status.ClusterObserver;
 import io.davit.controller.cluster.status.Finding;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
+import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.material.CredentialRotation;
 import io.davit.controller.plan.role.Endpoint;
 import io.davit.controller.plan.step.AgentWork.Disposal;
@@ -41,6 +43,7 @@ import io.davit.proto.operator.v1.PlanResponse;
 import io.davit.proto.operator.v1.RebootHostsRequest;
 import io.davit.proto.operator.v1.RemoveClusterRequest;
 import io.davit.proto.operator.v1.RemoveHostsRequest;
+import io.davit.proto.operator.v1.RepairHostRequest;
 import io.davit.proto.operator.v1.StatusRequest;
 import io.davit.proto.operator.v1.StatusResponse;
 import io.grpc.Status;
@@ -204,6 +207,32 @@ public final class ClustersService extends ClustersGrpc.ClustersImplBase {
                                 request.getAllowDowntime(),
                                 request.getForceDrain(),
                                 request.getPlanDigest()));
+    }
+
+    @Override
+    public void repairHost(RepairHostRequest request, StreamObserver<ChangeResponse> observer) {
+        run(
+                observer,
+                "",
+                () ->
+                        new RepairHost(
+                                require(request.getCluster()).spec().cluster().name(),
+                                names(List.of(request.getHost())).iterator().next(),
+                                Set.copyOf(
+                                        request.getRolesList().stream()
+                                                .map(ClustersService::role)
+                                                .toList()),
+                                request.getAllowDowntime(),
+                                request.getPlanDigest()));
+    }
+
+    private static Role role(String name) {
+        return Role.of(name)
+                .orElseThrow(() ->
+                        Answers.refusal(
+                                Status.INVALID_ARGUMENT,
+                                "invalid role \"%s\"; expected etcd, load-balancer, control-plane or worker"
+                                        .formatted(Names.printable(name))));
     }
 
     /** Has a request done, and tells what came of it. */

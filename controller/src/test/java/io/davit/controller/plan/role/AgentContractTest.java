@@ -18,6 +18,7 @@ import io.davit.controller.plan.step.Catalog.PackageSet;
 import io.davit.controller.plan.step.ControllerWork;
 import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.LeastVersions;
+import io.davit.controller.plan.step.RoleRepair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,6 +105,7 @@ class AgentContractTest {
         theOnlyServerIsReplaced();
         aSnapshotComesBack();
         hostsBootAnew();
+        hostsAreRepaired();
         anotherVersionComes();
         etcdGoesBack();
 
@@ -228,6 +230,24 @@ class AgentContractTest {
         settles(bench);
         bench.restore = Optional.empty();
         settles(bench);
+    }
+
+    private void hostsAreRepaired() {
+        var bench = new Bench(Specs.read(Specs.HA), 1);
+        settles(bench);
+        var member = bench.record.etcd().members().getFirst();
+        Map<String, RoleRepair> repairs =
+                Map.of(
+                        member.host(),
+                        new RoleRepair.Rejoin(member.dataDirectory(), "set-aside-1"),
+                        "s1",
+                        new RoleRepair.Reinstall(Role.CONTROL_PLANE, true, "set-aside-1"),
+                        "w1",
+                        new RoleRepair.Reinstall(Role.WORKER, false, "set-aside-1"));
+        repairs.forEach((host, repair) -> {
+            bench.repair = Optional.of(new Intent.Repair(host, bench.id(host), List.of(repair)));
+            settles(bench);
+        });
     }
 
     private void hostsBootAnew() {

@@ -136,8 +136,7 @@ public final class EtcdMembers {
         if (!missing.isEmpty()) {
             throw StepEnded.blocked(
                     "%s is no longer an etcd member".formatted(String.join(", ", missing)),
-                    "remove the role etcd from that host in the spec and apply; you can then add"
-                            + " the role again");
+                    "run `davit repair HOST` for the host with that address");
         }
     }
 

@@ -11,6 +11,7 @@ import io.davit.agent.step.etcd.EtcdMembers;
 import io.davit.agent.step.kube.BootstrapData;
 import io.davit.agent.step.kube.CheckJob;
 import io.davit.agent.step.kube.NodeActions;
+import io.davit.agent.step.os.SetAsideState;
 import io.davit.agent.system.LocalSocket;
 import io.davit.agent.system.Printable;
 import io.davit.common.Names;
@@ -54,6 +55,9 @@ final class RunActionKind implements StepKind {
                         case LABEL -> "set the labels and taints of";
                     };
             return Comparison.Different.of("would %s node %s".formatted(verb, node), List.of());
+        }
+        if (action instanceof Action.SetAside aside) {
+            return SetAsideState.check(aside, step.getRunAction().getArgsMap(), host);
         }
         if (action instanceof Action.JobTask) {
             return Comparison.Different.of("would run a Job and wait for it to finish", List.of());
@@ -107,6 +111,7 @@ final class RunActionKind implements StepKind {
         Action action = action(step.getRunAction(), profile);
         return switch (action) {
             case Action.NodeTask node -> new NodeActions(work, arguments).run(node, arguments);
+            case Action.SetAside aside -> new SetAsideState(aside, arguments, profile, work).run();
             case Action.JobTask _ -> Optional.of(new CheckJob(work, arguments).run());
             case Action.BootstrapTask it -> new BootstrapData(profile, work).run(it.task());
             case Action.EtcdTask etcd -> new EtcdMembers(work, arguments).run(etcd.task());

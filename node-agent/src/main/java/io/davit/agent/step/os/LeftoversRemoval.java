@@ -64,7 +64,20 @@ public final class LeftoversRemoval {
         return leftovers.mounts().stream().anyMatch(mount::startsWith);
     }
 
+    /** Stops the Pods, and removes their runtime state and the CNI configuration. */
     public void clear() throws StepEnded, IOException, InterruptedException {
+        clearRuntimeState();
+        for (String path : PodNetworks.ofClusters(work.host())) {
+            work.mustDo(
+                    "remove " + path,
+                    "network-" + path.substring(path.lastIndexOf('/') + 1),
+                    List.of("find", path, "-xdev", "-delete"));
+        }
+        needNone("", PodNetworks.ofClusters(work.host()));
+    }
+
+    /** Stops the Pods, and removes their mounts, network interfaces and firewall rules. */
+    void clearRuntimeState() throws StepEnded, IOException, InterruptedException {
         work.progress("stopping the containers of Pods");
         endProcesses();
         work.progress("unmounting the volumes of Pods");
@@ -81,13 +94,6 @@ public final class LeftoversRemoval {
                 needNone(directory + "/", work.host().list(directory));
             }
         }
-        for (String path : PodNetworks.ofClusters(work.host())) {
-            work.mustDo(
-                    "remove " + path,
-                    "network-" + path.substring(path.lastIndexOf('/') + 1),
-                    List.of("find", path, "-xdev", "-delete"));
-        }
-        needNone("", PodNetworks.ofClusters(work.host()));
     }
 
     private void endProcesses() throws StepEnded, IOException, InterruptedException {

@@ -26,6 +26,7 @@ public final class ServiceControl {
 
     private static final Duration TAKEN_UP = Duration.ofSeconds(120);
     private static final Duration POLL = Duration.ofMillis(100);
+    private static final int POLLS_BEFORE_SIGCONT = 30;
     private static final int LOG_LINES = 20;
 
     private final Unit unit;
@@ -221,6 +222,7 @@ public final class ServiceControl {
             systemd.stop(unit.name());
         }
         long end = work.system().clock().nanoTime() + work.left(TAKEN_UP).toNanos();
+        int polls = 0;
         while (true) {
             UnitStatus now = systemd.unit(unit.name());
             if (now.down() && now.job() == 0) {
@@ -232,10 +234,27 @@ public final class ServiceControl {
                         "cannot stop %s: it is still %s".formatted(unit.name(), now.activeState()));
             }
             work.progress("waiting for %s to stop".formatted(unit.name()));
+            if (++polls == POLLS_BEFORE_SIGCONT) {
+                continueSuspendedProcesses();
+            }
             work.pause(POLL);
         }
         if (work.ledger().units().containsKey(unit.name())) {
             entry(roleNow(), old -> Ledger.UnitEntry.stopped(old.role(), old.parameters()));
+        }
+    }
+
+    /**
+     * With KillMode=mixed or process, systemd sends SIGCONT only to the main process. A suspended
+     * child would delay the stop until systemd's timeout.
+     */
+    private void continueSuspendedProcesses() throws IOException, InterruptedException {
+        var pids =
+                new CgroupProcesses(work.host()).in(List.of("system.slice/" + unit.serviceName()));
+        if (!pids.isEmpty()) {
+            var argv = new ArrayList<>(List.of("kill", "-CONT", "--"));
+            argv.addAll(pids);
+            work.outside("continue", argv); // fails harmlessly if a process has just exited
         }
     }
 }

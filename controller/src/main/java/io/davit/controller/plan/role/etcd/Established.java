@@ -168,21 +168,20 @@ final class Established {
                                     "the data directory of this etcd member is missing, and Davit"
                                             + " never starts an existing member without its data",
                                     "mount the member's disk again; if the data is lost, "
-                                            + withoutData())
+                                            + withoutData(host.name()))
                             .at(host.name(), MemberWork.ROLE));
         }
     }
 
     /** The way on: without a quorum nobody leaves, and nobody joins. */
-    private String withoutData() {
+    private String withoutData(String host) {
         long lost =
                 membership.staying().stream()
                         .filter(it -> context.host(it.host()).here() && !hasData(it))
                         .count();
         return 2 * lost >= etcd.members().size()
                 ? "run `davit etcd restore SNAPSHOT`, because too few members still have their data"
-                : "remove the role etcd from this host and apply, then add the role again so that"
-                        + " the host joins as a new member";
+                : "run `davit repair %s` to rebuild the member from the others".formatted(host);
     }
 
     private boolean hasData(Member member) {

@@ -20,6 +20,7 @@ import io.davit.controller.plan.step.EtcdState.Change;
 import io.davit.controller.plan.step.EtcdState.Joining;
 import io.davit.controller.plan.step.EtcdState.Leaving;
 import io.davit.controller.plan.step.EtcdState.Member;
+import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.Milestone;
 import io.davit.controller.plan.step.Reason;
 import io.davit.controller.plan.step.Reason.Why;
@@ -164,6 +165,11 @@ final class MemberChanges {
                 new Reason(Why.ORDER, "etcd has confirmed the membership change"));
     }
 
+    /** Counts a member that has its vote but is missing from the record. */
+    void count(Member member) {
+        members.add(member);
+    }
+
     /** The end of a membership. */
     void leave(Member member, List<String> after) {
         begin("leaves", new Leaving(member), after);
@@ -180,6 +186,9 @@ final class MemberChanges {
     }
 
     private Reason reasonToLeave(Member member) {
+        if (context.approval().intent() instanceof Intent.Repair) {
+            return new Reason(Why.ASKED, "repair");
+        }
         boolean replaced =
                 Optional.ofNullable(context.hosts().get(member.host()))
                         .filter(host -> !host.id().equals(member.hostId()))

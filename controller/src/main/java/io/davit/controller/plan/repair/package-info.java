@@ -1,0 +1,5 @@
+/** Plans {@code davit repair}: rebuilds or restarts the roles of one host on the same machine. */
+@NullMarked
+package io.davit.controller.plan.repair;
+
+import org.jspecify.annotations.NullMarked;
