@@ -22,6 +22,7 @@ final class DocumentationStory {
     private static final String AIR_GAP = "needs the internet: AirGapIT does it with a mirror";
     private static final String GIVEN_UP = "restarts every server: RotationIT gives hosts up";
     private static final String REPLACED = "needs a machine that is gone: RotationIT replaces one";
+    private static final String REPAIRED = "needs a broken host: RepairIT";
     private static final String MEMBER = "needs a member that is gone: MembersIT";
     private static final String EVICTED = "HostRightsTest, RotationIT";
     private static final String BY_PACKAGE = "install/test/packages-on-a-host";
@@ -55,6 +56,10 @@ final class DocumentationStory {
                     Map.entry("davit apply -f cluster.yaml --unreachable worker-3", GIVEN_UP),
                     Map.entry("davit apply -f cluster.yaml --yes --unreachable worker-3", GIVEN_UP),
                     Map.entry("davit apply -f cluster.yaml --replace worker-2", REPLACED),
+                    Map.entry("davit why e2", REPAIRED),
+                    Map.entry("davit repair e2", REPAIRED),
+                    Map.entry("davit repair small/worker-1 --dry-run", REPAIRED),
+                    Map.entry("davit repair lb1 --role load-balancer --yes", REPAIRED),
                     Map.entry("davit replace e2 -f cluster.yaml", MEMBER),
                     Map.entry(
                             "davit etcd import prod.snapshot --spec prod.yaml",

@@ -430,9 +430,6 @@ final class SimulatedWorld {
                             "load-balancer keepalived-log" ->
                             true;
                     case "worker kubelet" -> host.runs("worker", "k3s-agent");
-                    case "control-plane kubelet" -> host.runs("control-plane", "k3s");
-                    case "load-balancer backends" ->
-                            hosts.stream().anyMatch(it -> backendUp(host, nodeName(it)));
                     case "worker endpoint" -> anyServer();
                     case "load-balancer haproxy-serving" -> host.runs("load-balancer", "haproxy");
                     case "load-balancer keepalived-serving" ->

@@ -1,5 +1,6 @@
 package io.davit.controller.plan.repair;
 
+import io.davit.controller.model.observed.RoleInventory.Obstacle;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanContext;
@@ -68,7 +69,7 @@ public final class HostRepair {
         var pinned = context.with(InstalledVersions.of(context.spec(), host));
         var checks = new PlanBuilder();
         HostChecks.check(pinned.only(Set.of(host.name())), checks);
-        checks.blockers().forEach(draft::block);
+        checks.blockers().stream().filter(it -> preventsRepair(it, host)).forEach(draft::block);
         if (draft.blockers().isEmpty()) {
             checks.finish("", 0).warnings().forEach(draft::warn);
             repair.roles().forEach(role -> planRole(pinned, host, role));
@@ -80,6 +81,18 @@ public final class HostRepair {
                     .filter(other -> !other.here() && !other.spec().isOnlyWorker())
                     .forEach(other -> draft.away(other.name()));
         }
+    }
+
+    /** Missing data blocks an apply, but it is what a repair is for. */
+    private boolean preventsRepair(Blocker blocker, BoundHost host) {
+        boolean concerned =
+                blocker.role().equals("host")
+                        || repair.roles().stream()
+                                .anyMatch(it -> it.role().text().equals(blocker.role()));
+        return concerned
+                && host.inventory(blocker.role()).obstacles().stream()
+                        .filter(it -> it.kind() == Obstacle.Kind.DATA_MISSING)
+                        .noneMatch(it -> it.why().equals(blocker.cause()));
     }
 
     private void planRole(PlanContext cluster, BoundHost host, RoleRepair role) {
