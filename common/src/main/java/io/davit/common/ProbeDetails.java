@@ -54,6 +54,28 @@ public sealed interface ProbeDetails {
     }
 
     /**
+     * The database of an etcd member. The last four components come from the member's status, and
+     * are empty while it does not report one, as during a defragmentation.
+     *
+     * @param defragmentations the number of defragmentations that this etcd process has finished
+     * @param alarms the active alarms of the whole cluster
+     */
+    record EtcdStorage(
+            EtcdNumbers numbers,
+            boolean defragmenting,
+            long defragmentations,
+            long diskFreeBytes,
+            String memberId,
+            String version,
+            long revision,
+            List<String> alarms)
+            implements ProbeDetails {
+        public EtcdStorage {
+            alarms = List.copyOf(alarms);
+        }
+    }
+
+    /**
      * An entry of etcd's member list.
      *
      * @param name the member's HostId; empty if the member has never started

@@ -124,6 +124,7 @@ public final class Specs {
                         Map.of(),
                         EtcdVersion.parse("3.5.16").orElseThrow(),
                         Map.of(),
+                        true,
                         Snapshots.NONE,
                         UpgradeSettings.USUAL,
                         new Network(
@@ -180,6 +181,7 @@ public final class Specs {
                 c.agent(),
                 etcd,
                 c.etcdSettings(),
+                c.etcdAutoDefrag(),
                 c.snapshots(),
                 c.upgrade(),
                 c.network(),

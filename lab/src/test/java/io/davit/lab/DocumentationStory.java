@@ -27,6 +27,7 @@ final class DocumentationStory {
     private static final String EVICTED = "HostRightsTest, RotationIT";
     private static final String BY_PACKAGE = "install/test/packages-on-a-host";
     private static final String OPENED = "BackupFileTest opens a backup by gpg";
+    private static final String THREE_MEMBERS = "needs three etcd members; see EtcdMaintenanceIT";
     private static final String BY_HAND = "a restore of etcd by hand: SnapshotIT";
     private static final String SECOND_PLACE = "needs another disk: SnapshotIT mounts one";
 
@@ -126,6 +127,9 @@ final class DocumentationStory {
                             "davit etcd import"
                                     + " s3://backup/davit/prod-20261123-160501-k7qm.snapshot",
                             "needs a store: BucketPlaceTest is one"),
+                    Map.entry("davit etcd defrag", THREE_MEMBERS),
+                    Map.entry("davit etcd defrag prod", THREE_MEMBERS),
+                    Map.entry("davit etcd defrag prod --keep-history", THREE_MEMBERS),
                     Map.entry("davit etcd import prod.snapshot --spec cluster.yaml", SECOND_PLACE),
                     Map.entry("systemctl disable --now k3s", BY_HAND),
                     Map.entry("systemctl disable --now etcd", BY_HAND),
@@ -141,16 +145,6 @@ final class DocumentationStory {
                                 + " restored-2026-11-23 --bump-revision 1000000000"
                                 + " --mark-compacted",
                             BY_HAND),
-                    Map.entry(
-                            "etcdctl --endpoints=https://198.18.0.11:2379"
-                                + " --cacert=/etc/etcd/pki/ca.crt --cert=/etc/etcd/pki/server.crt"
-                                + " --key=/etc/etcd/pki/server.key defrag",
-                            "needs a database near its quota"),
-                    Map.entry(
-                            "etcdctl --endpoints=https://198.18.0.11:2379"
-                                + " --cacert=/etc/etcd/pki/ca.crt --cert=/etc/etcd/pki/server.crt"
-                                + " --key=/etc/etcd/pki/server.key alarm disarm",
-                            "needs a database near its quota"),
                     Map.entry(
                             "umask 077; mkdir restore && cd restore && gpg --decrypt"
                                     + " ../prod.snapshot | tar x",
@@ -469,6 +463,9 @@ final class DocumentationStory {
                                 "umask 077; for file in words passphrase snapshot-passphrase backup-passphrase; do echo %s > /root/$file; done"
                                         .formatted(WORDS))
                         .ok());
+        type("davit etcd status prod");
+        type("davit etcd status");
+        type("davit etcd status prod -o json");
         type("davit etcd snapshot prod");
         means(
                 "20261123-160501-k7qm",

@@ -114,6 +114,7 @@ public final class OperationFollower {
         boolean asTheSpecWants =
                 ended.getState() == OperationState.OPERATION_STATE_DONE
                         && ended.getSnapshot().isEmpty()
+                        && ended.getDefragmentsCount() == 0
                         && ended.getRebootsCount() == 0;
         if (asTheSpecWants) {
             NextSteps.tellOnceSettled(out, controller, ended.getCluster());

@@ -10,6 +10,7 @@ import io.davit.proto.operator.v1.AuditGrpc;
 import io.davit.proto.operator.v1.AuthoritiesGrpc;
 import io.davit.proto.operator.v1.ClustersGrpc;
 import io.davit.proto.operator.v1.ControllerGrpc;
+import io.davit.proto.operator.v1.EtcdMaintenanceGrpc;
 import io.davit.proto.operator.v1.EtcdSnapshotsGrpc;
 import io.davit.proto.operator.v1.HealthGrpc;
 import io.davit.proto.operator.v1.HostsGrpc;
@@ -187,6 +188,11 @@ public final class Connection implements AutoCloseable {
     /** Snapshots of etcd. No deadline is set: every member is asked first. */
     public EtcdSnapshotsGrpc.EtcdSnapshotsBlockingStub snapshots() {
         return EtcdSnapshotsGrpc.newBlockingStub(calls);
+    }
+
+    /** The state and maintenance of etcd. No deadline is set: every member is asked first. */
+    public EtcdMaintenanceGrpc.EtcdMaintenanceBlockingStub etcd() {
+        return EtcdMaintenanceGrpc.newBlockingStub(calls);
     }
 
     /** Operations; a watch lasts as long as its operation. */

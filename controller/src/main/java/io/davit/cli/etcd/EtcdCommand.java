@@ -46,9 +46,11 @@ import picocli.CommandLine.Spec;
 /** What is done to clusters' etcd by itself. */
 @Command(
         name = "etcd",
-        description = "Take and restore snapshots of a cluster's data.",
+        description = "Check, defragment, back up and restore a cluster's etcd.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
+            EtcdStatusCommand.class,
+            EtcdDefragCommand.class,
             EtcdCommand.Take.class,
             EtcdCommand.Snapshots.class,
             EtcdRestoreCommand.class,
@@ -56,7 +58,11 @@ import picocli.CommandLine.Spec;
             EtcdImportCommand.class
         },
         footerHeading = "%nExamples:%n",
-        footer = {"  davit etcd snapshot prod", "  davit etcd snapshots prod"})
+        footer = {
+            "  davit etcd status prod",
+            "  davit etcd snapshot prod",
+            "  davit etcd snapshots prod"
+        })
 public final class EtcdCommand {
 
     private EtcdCommand() {}

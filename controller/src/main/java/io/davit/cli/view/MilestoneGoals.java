@@ -48,6 +48,9 @@ final class MilestoneGoals {
                         case "set-aside" -> done("set the old data aside on HOSTS");
                         case "member-promote" -> done("added HOSTS to etcd");
                         case "member-remove" -> done("removed HOSTS from etcd");
+                        case "compact-history" -> done("compacted the etcd history");
+                        case "defragment-member" -> eachBegins("defragmenting etcd on HOSTS");
+                        case "disarm-nospace" -> done("cleared the etcd alarm NOSPACE");
                         default -> Optional.empty();
                     };
             default -> Optional.empty();

@@ -36,7 +36,12 @@ final class PlanActions {
                     "RotateServerCredentials");
 
     private static final Set<String> CHANGING_ACTIONS =
-            Set.of("node-label", "downgrade-enable", "downgrade-cancel", "refuse-earlier-tokens");
+            Set.of(
+                    "node-label",
+                    "downgrade-enable",
+                    "downgrade-cancel",
+                    "disarm-nospace",
+                    "refuse-earlier-tokens");
 
     private enum Action {
         CREATE("+ Create"),

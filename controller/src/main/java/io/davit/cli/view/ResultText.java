@@ -50,14 +50,7 @@ public final class ResultText {
                     operation
                             + " needs approval, because its plan now has changes that were not in"
                             + " the approved plan";
-            case OPERATION_STATE_INCOMPLETE ->
-                    "Incomplete"
-                            + after
-                            + (PlanText.isHealthCheck(ended.getCausesList())
-                                    ? "; the changes were applied, but the cluster is not healthy"
-                                    : ended.getSnapshot().isEmpty()
-                                            ? "; apply again when the offline hosts are back"
-                                            : "; no snapshot was taken");
+            case OPERATION_STATE_INCOMPLETE -> "Incomplete" + after + afterIncomplete(ended);
             case OPERATION_STATE_NEEDS_ATTENTION -> operation + " needs attention" + after;
             case OPERATION_STATE_CANCELLED -> "Cancelled" + after;
             case OPERATION_STATE_PAUSED -> "Paused" + after;
@@ -67,7 +60,23 @@ public final class ResultText {
         };
     }
 
+    private static String afterIncomplete(Operation ended) {
+        if (PlanText.isHealthCheck(ended.getCausesList())) {
+            return "; the changes were applied, but the cluster is not healthy";
+        }
+        if (ended.getDefragmentsCount() > 0) {
+            return "; run davit etcd defrag again when the offline hosts are back";
+        }
+        return ended.getSnapshot().isEmpty()
+                ? "; apply again when the offline hosts are back"
+                : "; no snapshot was taken";
+    }
+
     private static String achieved(Operation done) {
+        if (done.getDefragmentsCount() > 0) {
+            return "defragmented etcd on %s in cluster %s."
+                    .formatted(Words.names(done.getDefragmentsList()), done.getCluster());
+        }
         if (done.getRebootsCount() > 0) {
             return "rebooted %s in cluster %s."
                     .formatted(Words.names(done.getRebootsList()), done.getCluster());

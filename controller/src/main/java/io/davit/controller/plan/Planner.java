@@ -9,6 +9,7 @@ import io.davit.controller.plan.host.OlderAgents;
 import io.davit.controller.plan.membership.Binder;
 import io.davit.controller.plan.membership.TakeDown;
 import io.davit.controller.plan.repair.HostRepair;
+import io.davit.controller.plan.role.etcd.Defragmentation;
 import io.davit.controller.plan.rotation.CertificateRenewal;
 import io.davit.controller.plan.snapshot.SnapshotRestore;
 import io.davit.controller.plan.snapshot.SnapshotStep;
@@ -44,6 +45,7 @@ public final class Planner {
             case Intent.ChangeWorkers _ -> phases(input, plan).planWorkers();
             case Intent.RenewCertificates _ -> CertificateRenewal.plan(fullApply(input), plan);
             case Intent.Snapshot snapshot -> SnapshotStep.plan(input, snapshot, plan);
+            case Intent.DefragmentEtcd wanted -> Defragmentation.plan(input, wanted, plan);
             case Intent.Restore snapshot -> restore(input, snapshot, plan);
             case Intent.Reboot _ -> roles.reboots().plan(bind(input), plan);
             case Intent.Repair repair -> new HostRepair(roles, bind(input), repair, plan).plan();

@@ -102,6 +102,10 @@ final class SimulatedAgent {
                             : new StepOutcome.Failed("connection refused", List.of());
             case AgentWork.RunAction work when work.action().matches("(member|downgrade)-.*") ->
                     world.etcd().act(host, work);
+            case AgentWork.RunAction work
+                    when work.action()
+                            .matches("compact-history|defragment-member|disarm-nospace") ->
+                    world.etcd().databases.act(host, work);
             case AgentWork.RunAction work when work.action().equals("admit-next-token") ->
                     world.tokens().admitNext(host);
             case AgentWork.RunAction work when work.action().equals("refuse-earlier-tokens") ->

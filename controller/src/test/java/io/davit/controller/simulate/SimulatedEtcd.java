@@ -53,6 +53,8 @@ final class SimulatedEtcd {
     /** Peer URLs of members that had died before they left. */
     private final Set<String> lost = new HashSet<>();
 
+    final SimulatedDatabases databases;
+
     private String token = "";
     private boolean established;
     private int changes;
@@ -65,6 +67,7 @@ final class SimulatedEtcd {
     SimulatedEtcd(Collection<SimulatedHost> hosts, Consumer<String> violations) {
         this.hosts = hosts;
         this.violations = violations;
+        this.databases = new SimulatedDatabases(hosts, this, violations);
     }
 
     /** A member; it has no name before it has started. */
@@ -189,7 +192,9 @@ final class SimulatedEtcd {
 
     private Set<String> running() {
         var ids = new HashSet<String>();
-        hosts.forEach(host -> memberOf(host).ifPresent(it -> ids.add(it.id)));
+        hosts.stream()
+                .filter(host -> !databases.isDefragmenting(host))
+                .forEach(host -> memberOf(host).ifPresent(it -> ids.add(it.id)));
         return ids;
     }
 
@@ -217,7 +222,9 @@ final class SimulatedEtcd {
 
     /** It answers linearizable reads. */
     boolean serves(SimulatedHost host) {
-        return memberOf(host).filter(it -> !it.learner).isPresent() && hasQuorum();
+        return memberOf(host).filter(it -> !it.learner).isPresent()
+                && !databases.isDefragmenting(host)
+                && hasQuorum();
     }
 
     /** It runs, and is or may become a member: one that has left ends at once. */
@@ -312,6 +319,7 @@ final class SimulatedEtcd {
 
     /** A member has started, with the program that was in place. */
     void started(SimulatedHost host) {
+        databases.started(host);
         if (established && has(host) && line(host).compareTo(form) < 0) {
             violations.accept("etcd %s starts on data of %s".formatted(line(host), form));
         }

@@ -378,6 +378,11 @@ public final class SimulatedFleet implements Agents {
         return host(id).unit(role, unit).map(u -> u.starts).orElse(0);
     }
 
+    /** Returns etcd's sizes and alarms. Change them only while no operation runs. */
+    public SimulatedDatabases databases() {
+        return world.etcd().databases;
+    }
+
     public synchronized String downgradeTo() {
         return world.etcd().downgradeTo();
     }

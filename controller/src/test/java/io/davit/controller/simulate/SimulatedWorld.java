@@ -317,6 +317,7 @@ final class SimulatedWorld {
     boolean serverAnswers(SimulatedHost host) {
         boolean up =
                 host.runs("control-plane", "k3s")
+                        && etcd.databases.alarms().isEmpty() // K3s exits if it cannot write
                         && endpoints(host.role("control-plane").unit("k3s").read).stream()
                                 .anyMatch(etcd::servesAt);
         if (up) {
@@ -376,6 +377,17 @@ final class SimulatedWorld {
         hosts.forEach(this::serverAnswers);
         if (anyServer()) {
             nodes.register();
+        }
+        if (call.probe().equals("storage")) {
+            var storage = etcd.databases.probe(host);
+            if (storage.ok()) {
+                seen(host);
+            }
+            return storage;
+        }
+        if (call.probe().equals("health") && etcd.has(host) && !etcd.databases.alarms().isEmpty()) {
+            String error = "GET /health answered 503: ALARM " + etcd.databases.alarms();
+            return new ProbeReading(role, call.probe(), false, error, ProbeDetails.NONE);
         }
         boolean ok =
                 switch (role + " " + call.probe()) {

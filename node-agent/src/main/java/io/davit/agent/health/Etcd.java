@@ -70,19 +70,24 @@ public final class Etcd {
 
     /** The client URL of the member on this host, from its configuration. */
     public String ownEndpoint() throws IOException {
+        return firstUrl("advertise-client-urls");
+    }
+
+    /** Returns the first URL of a setting in the configuration of the member on this host. */
+    String firstUrl(String setting) throws IOException {
         try {
             var config =
                     ConfigYaml.parse(
                             new String(
                                     files.read("/etc/etcd/etcd.yaml", 256 * 1024),
                                     StandardCharsets.UTF_8));
-            if (config.get("advertise-client-urls") instanceof String urls) {
+            if (config.get(setting) instanceof String urls) {
                 return urls.split(",", -1)[0];
             }
         } catch (IllegalArgumentException e) {
             throw new IOException("cannot read /etc/etcd/etcd.yaml: " + e.getMessage(), e);
         }
-        throw new IOException("cannot read /etc/etcd/etcd.yaml: no advertise-client-urls");
+        throw new IOException("cannot read /etc/etcd/etcd.yaml: no " + setting);
     }
 
     /** The member list; a learner does not tell it. */
@@ -280,7 +285,7 @@ public final class Etcd {
         }
     }
 
-    private static String hex(JsonNode id) {
+    static String hex(JsonNode id) {
         String text = id.asString("0");
         try {
             return new BigInteger(text).toString(16);

@@ -24,17 +24,31 @@ final class EtcdNumbers {
     private static final String SIZE = "etcd_mvcc_db_total_size_in_bytes";
     private static final String IN_USE = "etcd_mvcc_db_total_size_in_use_in_bytes";
     private static final String QUOTA = "etcd_server_quota_backend_bytes";
+    static final String DEFRAGMENTING = "etcd_disk_defrag_inflight";
+    static final String DEFRAGMENTATIONS = "etcd_disk_backend_defrag_duration_seconds_count";
     private static final Set<String> WANTED =
-            Set.of(HAS_LEADER, IS_LEADER, IS_LEARNER, SIZE, IN_USE, QUOTA);
+            Set.of(
+                    HAS_LEADER,
+                    IS_LEADER,
+                    IS_LEARNER,
+                    SIZE,
+                    IN_USE,
+                    QUOTA,
+                    DEFRAGMENTING,
+                    DEFRAGMENTATIONS);
 
     private EtcdNumbers() {}
 
     static ProbeDetails read(Duration deadline) throws ProbeFailedException, IOException {
-        var answer = LocalHttp.get(URL, deadline, BODY_LIMIT);
+        return judge(fetch(URL, deadline));
+    }
+
+    static String fetch(String url, Duration deadline) throws IOException {
+        var answer = LocalHttp.get(url, deadline, BODY_LIMIT);
         if (answer.status() != 200) {
-            throw new ProbeFailedException("GET /metrics answered " + answer.status());
+            throw new IOException("GET /metrics answered " + answer.status());
         }
-        return judge(answer.body());
+        return answer.body();
     }
 
     static ProbeDetails judge(String text) throws ProbeFailedException {
@@ -43,16 +57,9 @@ final class EtcdNumbers {
             throw new ProbeFailedException(
                     "the metrics of etcd do not say whether it has a leader");
         }
-        long size = numbers.getOrDefault(SIZE, 0L);
-        long quota = numbers.getOrDefault(QUOTA, 0L);
-        var details =
-                new ProbeDetails.EtcdNumbers(
-                        numbers.getOrDefault(HAS_LEADER, 0L) == 1,
-                        numbers.getOrDefault(IS_LEADER, 0L) == 1,
-                        numbers.getOrDefault(IS_LEARNER, 0L) == 1,
-                        size,
-                        numbers.getOrDefault(IN_USE, 0L),
-                        quota);
+        var details = details(numbers);
+        long size = details.dbSizeBytes();
+        long quota = details.dbSizeQuotaBytes();
         if (!details.hasLeader()) {
             throw new ProbeFailedException("it has no leader", details);
         }
@@ -65,7 +72,17 @@ final class EtcdNumbers {
         return details;
     }
 
-    private static Map<String, Long> numbers(String text) {
+    static ProbeDetails.EtcdNumbers details(Map<String, Long> numbers) {
+        return new ProbeDetails.EtcdNumbers(
+                numbers.getOrDefault(HAS_LEADER, 0L) == 1,
+                numbers.getOrDefault(IS_LEADER, 0L) == 1,
+                numbers.getOrDefault(IS_LEARNER, 0L) == 1,
+                numbers.getOrDefault(SIZE, 0L),
+                numbers.getOrDefault(IN_USE, 0L),
+                numbers.getOrDefault(QUOTA, 0L));
+    }
+
+    static Map<String, Long> numbers(String text) {
         var numbers = new HashMap<String, Long>();
         text.lines()
                 .forEach(line -> {

@@ -61,6 +61,18 @@ public final class Etcdctl {
         }
     }
 
+    /** Compacts the history, and waits until this member has deleted the old revisions. */
+    public void compact(String endpoint, Duration deadline, long revision)
+            throws IOException, InterruptedException {
+        run("simple", endpoint, deadline, "compaction", "--physical", Long.toString(revision));
+    }
+
+    /** Defragments one member. The member continues if the deadline passes. */
+    public void defragment(String endpoint, Duration deadline)
+            throws IOException, InterruptedException {
+        run("simple", endpoint, deadline, "defrag");
+    }
+
     String run(String endpoint, Duration deadline, String... arguments)
             throws IOException, InterruptedException {
         return run("json", endpoint, deadline, arguments);

@@ -3,6 +3,8 @@ package io.davit.agent.health;
 import io.davit.agent.system.Printable;
 import io.davit.common.ProbeDetails;
 import io.davit.proto.agent.v1.EtcdMember;
+import io.davit.proto.agent.v1.EtcdNumbers;
+import io.davit.proto.agent.v1.EtcdStorage;
 import io.davit.proto.agent.v1.LocalPathKind;
 import io.davit.proto.agent.v1.NodeCondition;
 
@@ -32,14 +34,8 @@ public final class ProbeToWire {
         var message = io.davit.proto.agent.v1.ProbeDetails.newBuilder();
         switch (details) {
             case ProbeDetails.None _ -> {}
-            case ProbeDetails.EtcdNumbers it ->
-                    message.getEtcdNumbersBuilder()
-                            .setHasLeader(it.hasLeader())
-                            .setIsLeader(it.isLeader())
-                            .setIsLearner(it.isLearner())
-                            .setDbSizeBytes(it.dbSizeBytes())
-                            .setDbSizeInUseBytes(it.dbSizeInUseBytes())
-                            .setDbSizeQuotaBytes(it.dbSizeQuotaBytes());
+            case ProbeDetails.EtcdNumbers it -> numbers(it, message.getEtcdNumbersBuilder());
+            case ProbeDetails.EtcdStorage it -> storage(it, message.getEtcdStorageBuilder());
             case ProbeDetails.EtcdMember it -> member(it, message.getEtcdMemberBuilder());
             case ProbeDetails.VirtualIp it ->
                     message.getVirtualIpBuilder().setAddress(text(it.address())).setHeld(it.held());
@@ -151,6 +147,26 @@ public final class ProbeToWire {
                             .addAllLines(log.lines().stream().map(ProbeToWire::text).toList());
         }
         return message.build();
+    }
+
+    private static void numbers(ProbeDetails.EtcdNumbers it, EtcdNumbers.Builder message) {
+        message.setHasLeader(it.hasLeader())
+                .setIsLeader(it.isLeader())
+                .setIsLearner(it.isLearner())
+                .setDbSizeBytes(it.dbSizeBytes())
+                .setDbSizeInUseBytes(it.dbSizeInUseBytes())
+                .setDbSizeQuotaBytes(it.dbSizeQuotaBytes());
+    }
+
+    private static void storage(ProbeDetails.EtcdStorage storage, EtcdStorage.Builder message) {
+        numbers(storage.numbers(), message.getNumbersBuilder());
+        message.setDefragmenting(storage.defragmenting())
+                .setDefragmentations(storage.defragmentations())
+                .setDiskFreeBytes(storage.diskFreeBytes())
+                .setMemberId(text(storage.memberId()))
+                .setVersion(text(storage.version()))
+                .setRevision(storage.revision())
+                .addAllAlarms(storage.alarms());
     }
 
     private static void member(ProbeDetails.EtcdMember member, EtcdMember.Builder message) {

@@ -107,6 +107,7 @@ public final class Probes {
                     MissingFile.check(arguments.getOrDefault("path", ""), system.files());
             case Probe.LoopbackGet get -> loopback(get, deadline);
             case Probe.EtcdMember _ -> member(deadline);
+            case Probe.EtcdStorage _ -> new EtcdDatabase(system).probe(deadline);
             case Probe.EtcdKey key -> {
                 if (!etcd.hasKey(etcd.ownEndpoint(), key.prefix(), deadline)) {
                     throw new ProbeFailedException("etcd has no key " + key.prefix() + "…");

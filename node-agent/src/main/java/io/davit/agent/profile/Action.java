@@ -177,4 +177,21 @@ public sealed interface Action {
             return Duration.ofMinutes(10);
         }
     }
+
+    /** Maintenance of etcd's database, through the member on this host. */
+    record EtcdMaintenanceTask(
+            String name, Map<String, Pattern> arguments, Duration deadline, Task task)
+            implements Action {
+
+        public EtcdMaintenanceTask {
+            arguments = Map.copyOf(arguments);
+        }
+
+        /** The kinds of maintenance. */
+        public enum Task {
+            COMPACT,
+            DEFRAGMENT,
+            DISARM_NOSPACE
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package io.davit.agent.profile;
 
+import io.davit.agent.profile.Action.EtcdMaintenanceTask;
 import io.davit.agent.profile.Action.EtcdTask.Task;
 import io.davit.agent.profile.Artifact.Archive;
 import io.davit.agent.profile.Artifact.Member;
@@ -61,6 +62,8 @@ final class EtcdProfile {
 
     private static final Pattern PEER_URL =
             Pattern.compile("https://[0-9a-zA-Z.:\\[\\]-]{1,260}:2380");
+
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
     private static final String DATA = "/var/lib/etcd";
     private static final SystemUser USER = new SystemUser("etcd", DATA);
@@ -186,12 +189,34 @@ final class EtcdProfile {
                                 "downgrade-cancel",
                                 Map.of(),
                                 LONGEST_CATCH_UP,
-                                Task.CANCEL_DOWNGRADE))
+                                Task.CANCEL_DOWNGRADE),
+                        new EtcdMaintenanceTask(
+                                "compact-history",
+                                Map.of("revision", NUMBER),
+                                LONGEST_CATCH_UP,
+                                EtcdMaintenanceTask.Task.COMPACT),
+                        new EtcdMaintenanceTask(
+                                "defragment-member",
+                                Map.of(
+                                        "revision",
+                                        NUMBER,
+                                        "defragmentations",
+                                        NUMBER,
+                                        "allow-downtime",
+                                        Pattern.compile("true|false")),
+                                LONGEST_CATCH_UP,
+                                EtcdMaintenanceTask.Task.DEFRAGMENT),
+                        new EtcdMaintenanceTask(
+                                "disarm-nospace",
+                                Map.of(),
+                                LONGEST_CATCH_UP,
+                                EtcdMaintenanceTask.Task.DISARM_NOSPACE))
                 .ports(new Port(2379, false), new Port(2380, false), new Port(2381, true))
                 .probes(
                         new Probe.LocalData("local-data", USER_DATA),
                         HEALTH,
                         new Probe.EtcdMember("member"),
+                        new Probe.EtcdStorage("storage"),
                         new Probe.UnitLog("log", "etcd"),
                         new Probe.EtcdKey("bootstrap-key", "/bootstrap/"))
                 .watched(

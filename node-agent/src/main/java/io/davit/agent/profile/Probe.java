@@ -59,6 +59,12 @@ public sealed interface Probe {
     /** The member on this host: its own status and the member list. */
     record EtcdMember(String name) implements Probe {}
 
+    /**
+     * The database of the member on this host. Succeeds if the member serves a linearizable read,
+     * also under the NOSPACE alarm.
+     */
+    record EtcdStorage(String name) implements Probe {}
+
     /** Whether a key with this prefix stands in etcd. */
     record EtcdKey(String name, String prefix) implements Probe {}
 

@@ -100,7 +100,7 @@ public final class GatewayDatastore implements Datastore {
         throw new IOException("no etcd member responds: " + String.join("; ", failures));
     }
 
-    private static JsonNode post(String url, byte[] body, SSLContext tls, int patienceMillis)
+    static JsonNode post(String url, byte[] body, SSLContext tls, int patienceMillis)
             throws IOException {
         var connection = (HttpsURLConnection) URI.create(url).toURL().openConnection();
         connection.setSSLSocketFactory(tls.getSocketFactory());

@@ -43,6 +43,7 @@ record DesiredCluster(
                             "|",
                             "(hosts|pools)\\[.*",
                             "(k3s|etcd)\\.version",
+                            "etcd\\.autoDefrag",
                             "loadBalancer\\.port",
                             "(etcd\\.snapshots|spares|network|endpoint)\\..*",
                             "upgrade\\.(?!checks\\[CronJob ).*"));

@@ -1,5 +1,7 @@
 package io.davit.controller.engine.guard;
 
+import static io.davit.controller.plan.step.Action.DEFRAGMENT_MEMBER;
+
 import io.davit.common.HostId;
 import io.davit.common.QuorumGuard;
 import io.davit.common.QuorumGuard.Action;
@@ -67,6 +69,10 @@ public final class RestartGuard {
             throws InterruptedException {
         if (!step.isDisruptive()) {
             return Optional.empty();
+        }
+        if (step.work() instanceof RunAction action && step.runs(DEFRAGMENT_MEMBER)) {
+            boolean allowDowntime = Boolean.parseBoolean(action.args().get("allow-downtime"));
+            return forbidsMember(cluster, step.hostId().orElseThrow(), allowDowntime);
         }
         if (step.work() instanceof RunAction action) { // removes an etcd member
             return forbidsMembershipsEnd(

@@ -7,6 +7,8 @@ import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.engine.ports.MaterialSource;
 import io.davit.controller.engine.ports.Timer;
 import io.davit.controller.fleet.session.Agents;
+import io.davit.controller.model.observed.EtcdDatabases;
+import io.davit.controller.model.observed.EtcdVotes;
 import io.davit.controller.model.observed.HostFacts;
 import io.davit.controller.model.observed.Observation;
 import io.davit.controller.model.observed.ObservedCluster;
@@ -74,9 +76,14 @@ public record LivePlanner(
                     case Intent.Snapshot it -> observeHost(cluster, it.host());
                     case Intent.Reboot _ -> observeForReboot(cluster);
                     case Intent.Repair _ -> {
-                        var observed = observeForRepair(cluster);
+                        var observed =
+                                new DatabaseReadings(agents)
+                                        .readIfAlarmed(
+                                                observeForRepair(cluster),
+                                                cluster.record().etcd().members());
                         yield new Facts(observed, catalog(cluster.spec(), observed));
                     }
+                    case Intent.DefragmentEtcd _ -> observeEtcd(cluster);
                     default -> observeAll(cluster, approval);
                 };
         return compute(began, input(cluster, facts, approval, rollout));
@@ -119,6 +126,11 @@ public record LivePlanner(
                         new Facts(observed, NO_DOWNLOADS),
                         Approval.of(false),
                         RolloutProgress.NONE));
+    }
+
+    /** Returns the current state of the databases of the voting etcd members. */
+    public EtcdDatabases databases(ClusterRecord record) throws InterruptedException {
+        return new DatabaseReadings(agents).read(record.etcd().members());
     }
 
     /** Returns the intent to reboot these hosts, or all hosts that need it if the set is empty. */
@@ -176,6 +188,12 @@ public record LivePlanner(
                 hosts().inParallel(it -> host.equals(Optional.of(it.hostId()))), NO_DOWNLOADS);
     }
 
+    /** Asks only the etcd members, because K3s may be down. */
+    private Facts observeEtcd(AcceptedCluster cluster) throws InterruptedException {
+        var etcd = EtcdVotes.UNKNOWN.with(databases(cluster.record()));
+        return new Facts(ObservedCluster.of(agents.hosts()).with(etcd), NO_DOWNLOADS);
+    }
+
     private Facts observeForReboot(AcceptedCluster cluster) throws InterruptedException {
         var observed = readNodes(hosts().all(cluster), cluster, TIMEOUT);
         return new Facts(
@@ -217,6 +235,11 @@ public record LivePlanner(
         } else if (!takeDown && approval.onlyHosts().isEmpty()) {
             // Once the cluster is built, a host that answers at the virtual IP is one of its own.
             observed = new VirtualIpReadings(agents).readInto(observed, spec);
+        }
+        if (built && approval.intent() instanceof Intent.Apply) {
+            observed =
+                    new DatabaseReadings(agents)
+                            .readIfAlarmed(observed, cluster.record().etcd().members());
         }
         observed =
                 new SystemWorkloadReadings(agents, timer)

@@ -8,6 +8,7 @@ import io.davit.common.ProbeDetails.NodeReady;
 import io.davit.common.ProbeDetails.Server;
 import io.davit.proto.agent.v1.EtcdMember;
 import io.davit.proto.agent.v1.EtcdNumbers;
+import io.davit.proto.agent.v1.EtcdStorage;
 import io.davit.proto.agent.v1.Node;
 import io.davit.proto.agent.v1.NodeCondition;
 import io.davit.proto.agent.v1.NodeConditions;
@@ -55,6 +56,7 @@ final class ProbeFromWire {
         return switch (message.getKindCase()) {
             case ETCD_NUMBERS -> numbers(message.getEtcdNumbers());
             case ETCD_MEMBER -> member(message.getEtcdMember());
+            case ETCD_STORAGE -> storage(message.getEtcdStorage());
             case BACKEND ->
                     new ProbeDetails.Backend(
                             entries(
@@ -113,7 +115,7 @@ final class ProbeFromWire {
         };
     }
 
-    private static ProbeDetails numbers(EtcdNumbers message) {
+    private static ProbeDetails.EtcdNumbers numbers(EtcdNumbers message) {
         return new ProbeDetails.EtcdNumbers(
                 message.getHasLeader(),
                 message.getIsLeader(),
@@ -121,6 +123,18 @@ final class ProbeFromWire {
                 number(message.getDbSizeBytes()),
                 number(message.getDbSizeInUseBytes()),
                 number(message.getDbSizeQuotaBytes()));
+    }
+
+    private static ProbeDetails storage(EtcdStorage message) {
+        return new ProbeDetails.EtcdStorage(
+                numbers(message.getNumbers()),
+                message.getDefragmenting(),
+                number(message.getDefragmentations()),
+                number(message.getDiskFreeBytes()),
+                Names.printable(message.getMemberId()),
+                Names.printable(message.getVersion()),
+                number(message.getRevision()),
+                entries(message.getAlarmsList(), Names::printable, it -> !it.isEmpty()));
     }
 
     private static ProbeDetails member(EtcdMember message) {

@@ -8,5 +8,7 @@ public enum AgentFeature {
     SETS_DATA_ASIDE,
 
     /** The agent lists nodes page by page, without a limit. */
-    PAGES_NODES
+    PAGES_NODES,
+    /** The agent reads etcd's alarms, and can compact, defragment and clear NOSPACE. */
+    MAINTAINS_ETCD
 }

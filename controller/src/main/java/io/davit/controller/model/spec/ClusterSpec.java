@@ -20,6 +20,7 @@ import java.util.TreeMap;
  *     String wherever k3s takes several; see {@link #serverKeys}
  * @param agent the same for every node
  * @param etcdSettings by etcd's own names; empty ones are etcd's defaults
+ * @param etcdAutoDefrag the controller defragments etcd members on its own
  * @param snapshots of etcd, taken by the controller
  * @param upgrade how k3s gets another version
  * @param loadBalancerPort as the spec has it; see {@link #balancerPort}
@@ -35,6 +36,7 @@ public record ClusterSpec(
         Map<String, Object> agent,
         EtcdVersion etcdVersion,
         Map<String, Long> etcdSettings,
+        boolean etcdAutoDefrag,
         Snapshots snapshots,
         UpgradeSettings upgrade,
         Network network,
@@ -59,6 +61,11 @@ public record ClusterSpec(
         hosts = List.copyOf(hosts);
     }
 
+    /** Returns the database size at which etcd rejects writes. */
+    public long etcdQuotaBytes() {
+        return etcdSettings.getOrDefault(EtcdSettings.QUOTA, EtcdSettings.DEFAULT_QUOTA);
+    }
+
     /** The same with other hosts. */
     public ClusterSpec withHosts(List<HostSpec> other) {
         return with(upgrade, other);
@@ -73,6 +80,7 @@ public record ClusterSpec(
                 agent,
                 etcd,
                 etcdSettings,
+                etcdAutoDefrag,
                 snapshots,
                 upgrade,
                 network,
@@ -97,6 +105,7 @@ public record ClusterSpec(
                 agent,
                 etcdVersion,
                 etcdSettings,
+                etcdAutoDefrag,
                 snapshots,
                 turns,
                 network,

@@ -149,6 +149,9 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
         flat.put("k3s.version", spec.k3sVersion().toString());
         flat.put("etcd.version", spec.etcdVersion().toString());
         spec.etcdSettings().forEach((key, value) -> flat.put("etcd." + key, value.toString()));
+        if (!spec.etcdAutoDefrag()) {
+            flat.put("etcd.autoDefrag", "false");
+        }
         spec.snapshots()
                 .every()
                 .ifPresent(it -> flat.put("etcd.snapshots.every", DurationText.of(it)));

@@ -107,6 +107,8 @@ public final class SpecReader {
         var etcd = body.section("etcd");
         var etcdVersion = versions.etcd(body, etcd, name, k3sVersion);
         var etcdSettings = new EtcdSettings(problems).read(etcd);
+        boolean autoDefrag =
+                etcd.flatMap(it -> it.flag("autoDefrag")).map(it -> it.value()).orElse(true);
         var snapshots =
                 new SnapshotReader(problems).read(etcd.flatMap(it -> it.section("snapshots")));
         etcd.ifPresent(FieldReader::end);
@@ -147,6 +149,7 @@ public final class SpecReader {
                         agent,
                         etcdVersion.get(),
                         etcdSettings,
+                        autoDefrag,
                         snapshots,
                         upgrade,
                         network,

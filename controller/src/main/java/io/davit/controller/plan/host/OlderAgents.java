@@ -58,6 +58,13 @@ public final class OlderAgents {
         }
     }
 
+    /** Returns the blocker for an agent that lacks {@link AgentFeature#MAINTAINS_ETCD}. */
+    public static Blocker cannotMaintainEtcd() {
+        return Blocker.of(
+                "the host's agent is too old to defragment etcd or to clear its NOSPACE alarm",
+                "run `davit agents upgrade` first");
+    }
+
     /** An older agent erases all of /var/lib/rancher, and cannot report what is in it. */
     private static void protectVolumes(PlanInput input, PlanBuilder draft) {
         var losingK3s = new TreeMap<String, HostId>();

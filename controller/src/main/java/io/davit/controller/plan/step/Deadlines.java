@@ -44,6 +44,9 @@ public final class Deadlines {
     /** etcd lets nobody join or leave before all have been connected for five seconds. */
     public static final Duration MEMBERSHIP = Duration.ofMinutes(1);
 
+    /** To compact or rewrite etcd's largest recommended database, 8 GiB, at 5 MB/s. */
+    public static final Duration ETCD_MAINTENANCE = Duration.ofMinutes(30);
+
     public static final Duration CONTROLLER = Duration.ofSeconds(30);
 
     private Deadlines() {}

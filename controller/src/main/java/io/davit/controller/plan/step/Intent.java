@@ -135,6 +135,29 @@ public sealed interface Intent {
     }
 
     /**
+     * Compacts etcd, defragments members one at a time, and clears the NOSPACE alarm.
+     *
+     * @param revision the revision to compact to, or 0 to keep the history
+     * @param defragmentations the members to defragment by host name, each with its current count
+     *     of defragmentations, so that the member is defragmented only once
+     */
+    @Kind("DefragmentEtcd")
+    record DefragmentEtcd(
+            long revision, Map<String, Long> defragmentations, boolean startsAutomatically)
+            implements Intent {
+
+        public DefragmentEtcd {
+            defragmentations = Collections.unmodifiableSortedMap(new TreeMap<>(defragmentations));
+        }
+
+        /** No Kubernetes object and no file of the spec changes. */
+        @Override
+        public boolean changesCluster() {
+            return false;
+        }
+    }
+
+    /**
      * Replaces the cluster's data with an etcd snapshot.
      *
      * @param name the name of the snapshot

@@ -53,6 +53,10 @@ public final class AccessTable {
         operator(snapshots + "Remove", AccessLevel.ADMIN, Optional.of(QUICK));
         operator(snapshots + "Restore", AccessLevel.ADMIN, Optional.of(PLANNING));
 
+        String etcd = "davit.operator.v1.EtcdMaintenance/";
+        operator(etcd + "Status", AccessLevel.VIEWER, Optional.of(PLANNING));
+        operator(etcd + "Defragment", AccessLevel.MAINTAINER, Optional.of(PLANNING));
+
         String operations = "davit.operator.v1.Operations/";
         operator(operations + "List", AccessLevel.VIEWER, Optional.of(QUICK));
         operator(operations + "Watch", AccessLevel.VIEWER, Optional.empty());
@@ -139,6 +143,8 @@ public final class AccessTable {
                         "davit.operator.v1.Clusters/RebootHosts",
                         "davit.operator.v1.Clusters/RepairHost",
                         "davit.operator.v1.Clusters/Kubeconfig",
+                        "davit.operator.v1.EtcdMaintenance/Status",
+                        "davit.operator.v1.EtcdMaintenance/Defragment",
                         "davit.operator.v1.EtcdSnapshots/Take",
                         "davit.operator.v1.EtcdSnapshots/List",
                         "davit.operator.v1.Operations/List",
@@ -172,6 +178,7 @@ public final class AccessTable {
                         "davit.operator.v1.Clusters/Status",
                         "davit.operator.v1.Clusters/GetSpec",
                         "davit.operator.v1.EtcdSnapshots/List",
+                        "davit.operator.v1.EtcdMaintenance/Status",
                         "davit.operator.v1.Operations/List",
                         "davit.operator.v1.Operations/Watch",
                         "davit.operator.v1.Health/Why",

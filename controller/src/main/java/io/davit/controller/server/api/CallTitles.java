@@ -37,6 +37,9 @@ final class CallTitles {
             case MEMBER_REMOVE -> "remove etcd member " + host;
             case DOWNGRADE_ENABLE -> "enable the etcd downgrade to " + call.args().get("to");
             case DOWNGRADE_CANCEL -> "cancel the etcd downgrade";
+            case COMPACT_HISTORY -> "compact the etcd history";
+            case DEFRAGMENT_MEMBER -> "defragment etcd member " + host;
+            case DISARM_NOSPACE -> "clear the etcd alarm NOSPACE";
             case LB_DRAIN -> "drain server " + server + " in HAProxy";
             case LB_READY -> "enable server " + server + " in HAProxy";
         };
@@ -55,6 +58,7 @@ final class CallTitles {
         return switch (call.probe()) {
             case "reaches" -> "network connectivity to the other hosts";
             case "health" -> "etcd to be healthy";
+            case "storage" -> "etcd to serve reads";
             case "bootstrap-key" -> "K3s to store its bootstrap data in etcd";
             case "ping" -> "K3s to respond";
             case "readyz" -> "the API server";

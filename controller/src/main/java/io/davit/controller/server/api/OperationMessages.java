@@ -39,6 +39,10 @@ public final class OperationMessages {
                 .approval()
                 .as(Intent.Reboot.class)
                 .ifPresent(it -> message.addAllReboots(it.boots().keySet()));
+        operation
+                .approval()
+                .as(Intent.DefragmentEtcd.class)
+                .ifPresent(it -> message.addAllDefragments(it.defragmentations().keySet()));
         operation.endedAt().ifPresent(ended -> message.setEndedAt(Answers.timestamp(ended)));
         steps.forEach(step -> message.addSteps(step(step)));
         operation.causes().forEach(cause -> message.addCauses(PlanMessages.blocker(cause)));

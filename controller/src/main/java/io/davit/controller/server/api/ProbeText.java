@@ -61,6 +61,7 @@ final class ProbeText {
             }
             // nobody watches these: they are asked for one purpose
             case ProbeDetails.EtcdMember _,
+                    ProbeDetails.EtcdStorage _,
                     ProbeDetails.Page _,
                     ProbeDetails.RequestedApis _,
                     ProbeDetails.Webhooks _,

@@ -4,6 +4,7 @@ import io.davit.common.ProbeDetails;
 import io.davit.common.ProbeDetails.Backend;
 import io.davit.common.ProbeDetails.EtcdMember;
 import io.davit.common.ProbeDetails.EtcdNumbers;
+import io.davit.common.ProbeDetails.EtcdStorage;
 import io.davit.common.ProbeDetails.HeldPods;
 import io.davit.common.ProbeDetails.LogLines;
 import io.davit.common.ProbeDetails.Node;
@@ -184,6 +185,7 @@ final class HostMetrics {
                             .forEach((node, ready) -> sheet.put(NODE_READY, ready.isTrue(), node));
             case None _,
                     EtcdMember _,
+                    EtcdStorage _,
                     Node _,
                     ProbeDetails.Page _,
                     Workloads _,

@@ -15,6 +15,7 @@ import io.davit.controller.cluster.change.ClusterVersions;
 import io.davit.controller.cluster.change.DesiredClusters;
 import io.davit.controller.cluster.change.OperationIds;
 import io.davit.controller.cluster.reconcile.CertificateReconciler;
+import io.davit.controller.cluster.reconcile.DefragReconciler;
 import io.davit.controller.cluster.reconcile.PoolJoinReconciler;
 import io.davit.controller.cluster.reconcile.ReconcileContext;
 import io.davit.controller.cluster.reconcile.Reconcilers;
@@ -136,6 +137,7 @@ final class ClusterWiring {
                 "snapshots", () -> new SnapshotReconciler(context, stored.snapshots()));
         reconcilers.perCluster(
                 "windows", () -> new WindowReconciler(clusters, execution.operations(), clock));
+        reconcilers.perCluster("defragmentation", () -> new DefragReconciler(context));
         reconcilers.perCluster("drift", () -> drifts);
         reconcilers.perHost(
                 "retirement",

@@ -2,6 +2,7 @@ package io.davit.controller.server.startup;
 
 import io.davit.controller.cluster.credentials.ClientCertificates;
 import io.davit.controller.cluster.credentials.MaterialImport;
+import io.davit.controller.engine.observe.DatabaseReadings;
 import io.davit.controller.engine.run.Operations.OperationRefusedException;
 import io.davit.controller.fleet.session.FetchableFile;
 import io.davit.controller.fleet.session.HostLogs;
@@ -10,6 +11,7 @@ import io.davit.controller.server.api.AdoptionService;
 import io.davit.controller.server.api.AgentsService;
 import io.davit.controller.server.api.ArtifactsService;
 import io.davit.controller.server.api.ClustersService;
+import io.davit.controller.server.api.EtcdMaintenanceService;
 import io.davit.controller.server.api.HealthService;
 import io.davit.controller.server.api.LocalSnapshotsService;
 import io.davit.controller.server.api.LogsService;
@@ -124,6 +126,8 @@ public final class EngineWiring {
                         base.clock()),
                 snapshots,
                 new AgentsService(cluster.upgrades, cluster.agentVersions),
+                new EtcdMaintenanceService(
+                        cluster.lifecycle, stored.clusters(), new DatabaseReadings(base.agents())),
                 new LogsService(base.hosts(), stored.clusters(), new HostLogs(base.agents())),
                 new HealthService(
                         stored.clusters(),

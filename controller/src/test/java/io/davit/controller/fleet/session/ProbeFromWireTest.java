@@ -40,6 +40,15 @@ final class ProbeFromWireTest {
                                         new ProbeDetails.ListedMember(
                                                 "d88662f1402c7be0", "e1", true)),
                                 "3.3"),
+                        new ProbeDetails.EtcdStorage(
+                                new ProbeDetails.EtcdNumbers(true, false, false, 3, 2, 4),
+                                true,
+                                5,
+                                6,
+                                "d8",
+                                "3.6.5",
+                                7,
+                                List.of("NOSPACE")),
                         new ProbeDetails.Backend(
                                 List.of(new ProbeDetails.Server("s1", true, "UP 1/2", "L4CON"))),
                         new ProbeDetails.VirtualIp("198.18.0.100", true),

@@ -53,6 +53,7 @@ class SpecSchemaTest {
                 heartbeat-interval: 500
                 election-timeout: 5000
                 quota-backend-bytes: 8589934592
+                autoDefrag: false
                 snapshots: {every: 6h, keep: 10}
               upgrade:
                 batch: 5
@@ -113,6 +114,7 @@ class SpecSchemaTest {
                     Map.entry("etcd.heartbeat-interval", 400),
                     Map.entry("etcd.election-timeout", 6000),
                     Map.entry("etcd.quota-backend-bytes", 4_294_967_296L),
+                    Map.entry("etcd.autoDefrag", true),
                     Map.entry("etcd.snapshots.every", "1d"),
                     Map.entry("etcd.snapshots.keep", 5),
                     Map.entry("upgrade.batch", 6),

@@ -6,13 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.controller.Bench;
 import io.davit.controller.Specs;
+import io.davit.controller.engine.observe.DatabaseReadings;
 import io.davit.controller.model.observed.RoleInventory;
 import io.davit.controller.model.spec.ClusterSpec.HostSpec;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.model.spec.ValidSpec;
+import io.davit.controller.plan.context.PlanInput;
 import io.davit.controller.plan.snapshot.SnapshotRestoreTest;
 import io.davit.controller.plan.step.AgentWork;
 import io.davit.controller.plan.step.AgentWork.Disposal;
+import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Catalog.ArtifactFile;
 import io.davit.controller.plan.step.Catalog.PackageSet;
 import io.davit.controller.plan.step.ControllerWork;
@@ -90,7 +93,8 @@ class AgentContractTest {
     AgentContractTest() throws IOException {}
 
     @Test
-    void whateverIsPlannedIsWhatTheAgentsAcceptAndNothingOfThemIsLeftOut() throws IOException {
+    void whateverIsPlannedIsWhatTheAgentsAcceptAndNothingOfThemIsLeftOut()
+            throws IOException, InterruptedException {
         Stream.of(Role.values()).forEach(role -> agent.find(role.text()));
         try (var examples = Files.list(Path.of("../examples"))) {
             for (Path example : examples.sorted().toList()) {
@@ -108,6 +112,7 @@ class AgentContractTest {
         hostsAreRepaired();
         anotherVersionComes();
         etcdGoesBack();
+        aFullEtcdIsDefragmented();
 
         assertThat(agent.unseen())
                 .as("what the agents have and no plan uses; WatchedTest holds what is watched")
@@ -183,6 +188,25 @@ class AgentContractTest {
         settles(bench);
         bench.accept(Specs.withVersions(bench.spec, "v1.34.1+k3s1", "3.5.33"));
         settles(bench);
+    }
+
+    private void aFullEtcdIsDefragmented() throws InterruptedException {
+        var bench = new Bench(Specs.small(), 1);
+        settles(bench);
+        bench.fleet.databases().write(0, 2L << 30);
+        var databases = new DatabaseReadings(bench.fleet).read(bench.record.etcd().members());
+        var usual = bench.input();
+        var input =
+                new PlanInput(
+                        usual.spec(),
+                        usual.bindings(),
+                        usual.record(),
+                        usual.observed().with(usual.observed().etcd().with(databases)),
+                        usual.catalog(),
+                        usual.material(),
+                        usual.now(),
+                        Approval.of(new Intent.DefragmentEtcd(8, Map.of("e1", 0L), false)));
+        bench.planner.plan(input).steps().forEach(agent::hold);
     }
 
     private void rolesMove() {

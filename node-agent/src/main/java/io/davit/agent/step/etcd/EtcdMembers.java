@@ -30,7 +30,6 @@ import java.util.stream.Collectors;
 public final class EtcdMembers {
 
     private static final Duration ANSWER = Duration.ofSeconds(5);
-    private static final Duration POLL = Duration.ofSeconds(1);
 
     /** A learner that has not started by then does not, whatever is waited for. */
     private static final Duration START = Duration.ofMinutes(3);
@@ -71,34 +70,13 @@ public final class EtcdMembers {
         };
     }
 
-    private interface Attempt {
-        Optional<String> make() throws StepEnded, IOException, InterruptedException;
-    }
-
     /**
      * Again and again, since etcd refuses for a while what it lets happen later: nobody joins or
      * leaves before all have been connected for five seconds, or while they choose a leader.
      */
-    private Optional<String> patiently(String doing, Attempt attempt)
+    private Optional<String> patiently(String doing, EtcdRetry.Attempt<Optional<String>> attempt)
             throws StepEnded, InterruptedException {
-        String told = "";
-        while (true) {
-            String why;
-            try {
-                return attempt.make();
-            } catch (IOException e) {
-                why = String.valueOf(e.getMessage());
-            }
-            if (work.overdue()) {
-                throw StepEnded.failed("cannot %s: %s".formatted(doing, why));
-            }
-            work.endIfCancelled(why);
-            if (!why.equals(told)) {
-                work.progress(why);
-                told = why;
-            }
-            work.pause(POLL);
-        }
+        return EtcdRetry.untilDeadline(work, doing, attempt);
     }
 
     private Optional<Member> find(List<Member> members) {

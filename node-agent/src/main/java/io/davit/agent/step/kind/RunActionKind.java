@@ -7,6 +7,7 @@ import io.davit.agent.step.context.Comparison;
 import io.davit.agent.step.context.StepContext;
 import io.davit.agent.step.context.StepEnded;
 import io.davit.agent.step.context.StepKind;
+import io.davit.agent.step.etcd.EtcdMaintenance;
 import io.davit.agent.step.etcd.EtcdMembers;
 import io.davit.agent.step.kube.BootstrapData;
 import io.davit.agent.step.kube.CheckJob;
@@ -72,6 +73,10 @@ final class RunActionKind implements StepKind {
                             + " host",
                     List.of());
         }
+        if (action instanceof Action.EtcdMaintenanceTask) {
+            return Comparison.Different.of(
+                    "would run etcd maintenance: " + action.name(), List.of());
+        }
         return new Comparison.Unclear(
                 "the effect of action " + action.name() + " cannot be checked in advance");
     }
@@ -115,6 +120,8 @@ final class RunActionKind implements StepKind {
             case Action.JobTask _ -> Optional.of(new CheckJob(work, arguments).run());
             case Action.BootstrapTask it -> new BootstrapData(profile, work).run(it.task());
             case Action.EtcdTask etcd -> new EtcdMembers(work, arguments).run(etcd.task());
+            case Action.EtcdMaintenanceTask it ->
+                    new EtcdMaintenance(work).run(it.task(), arguments);
             case Action.UnixSocketLine line ->
                     summary(line, told(line, arguments, work.left(line.deadline()), work));
         };

@@ -111,6 +111,7 @@ final class Established {
                 healthy.addAll(downgrade.end(restarting.subList(1, restarting.size()), healthy));
             }
         }
+        healthy.addAll(NoSpaceAlarm.clear(context, draft, healthy));
         draft.reached(Milestone.ETCD_SETTLED, healthy);
         draft.reached(Milestone.ETCD_DONE, List.of());
     }

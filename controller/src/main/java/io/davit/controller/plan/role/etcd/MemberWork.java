@@ -12,7 +12,6 @@ import io.davit.controller.plan.role.Profiles;
 import io.davit.controller.plan.step.BoundHost;
 import io.davit.controller.plan.step.Deadlines;
 import io.davit.controller.plan.step.EtcdState.Member;
-import io.davit.controller.plan.step.ProbeCall;
 import io.davit.controller.plan.step.Reason;
 import io.davit.controller.plan.step.Reason.Why;
 import java.util.List;
@@ -129,7 +128,7 @@ final class MemberWork {
     String awaitServing() {
         work.await(
                 "await",
-                List.of(ProbeCall.of("health")),
+                List.of(NoSpaceAlarm.servingProbe(context)),
                 Deadlines.HEALTHY,
                 new Reason(Why.NOT_READY, "the member must serve a linearizable read"),
                 List.of());

@@ -10,7 +10,6 @@ import io.davit.controller.plan.step.BoundHost;
 import io.davit.controller.plan.step.Deadlines;
 import io.davit.controller.plan.step.Effect;
 import io.davit.controller.plan.step.EtcdState.Member;
-import io.davit.controller.plan.step.ProbeCall;
 import io.davit.controller.plan.step.Reason;
 import io.davit.controller.plan.step.Reason.Why;
 import io.davit.controller.plan.step.Step;
@@ -73,7 +72,7 @@ final class RestingMembers {
                         .with(Effect.START));
         work.await(
                 "await",
-                List.of(ProbeCall.of("health")),
+                List.of(NoSpaceAlarm.servingProbe(context)),
                 Deadlines.HEALTHY,
                 new Reason(Why.NOT_READY, "the member must serve a linearizable read"),
                 List.of());
