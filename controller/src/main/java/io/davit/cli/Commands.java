@@ -29,6 +29,7 @@ import io.davit.cli.host.RepairCommand;
 import io.davit.cli.host.ReplaceCommand;
 import io.davit.cli.host.TokenCommand;
 import io.davit.cli.kubeconfig.KubeconfigCommand;
+import io.davit.cli.spec.SecretCommand;
 import io.davit.cli.spec.SimulateCommand;
 import io.davit.cli.spec.SpecCommand;
 import io.davit.cli.support.LogsCommand;
@@ -55,6 +56,7 @@ final class Commands {
                                     Map.entry("spec", SpecCommand.class),
                                     Map.entry("plan", PlanCommand.class),
                                     Map.entry("apply", ApplyCommand.class),
+                                    Map.entry("secret", SecretCommand.class),
                                     Map.entry("kubeconfig", KubeconfigCommand.class),
                                     Map.entry("clusters", ClustersCommand.class),
                                     Map.entry("operations", OperationsCommand.class),

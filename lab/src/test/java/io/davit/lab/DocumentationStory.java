@@ -334,6 +334,11 @@ final class DocumentationStory {
                         "{name: e1, address: 198.18.0.11, roles: [etcd]}",
                         "{name: s1, address: 198.18.0.12, roles: [control-plane]}",
                         "{name: worker-3, address: 198.18.0.13, roles: [worker]}"));
+        meanwhile(() -> ask("echo example > password.txt"));
+        type("davit secret set prod registry --from-file password.txt");
+        type("davit secret list");
+        type("davit secret list prod");
+        type("davit secret remove prod registry");
         type("davit versions");
         type("davit versions -o json");
         type("davit artifacts");

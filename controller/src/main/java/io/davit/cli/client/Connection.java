@@ -20,6 +20,7 @@ import io.davit.proto.operator.v1.LogsGrpc;
 import io.davit.proto.operator.v1.OperationsGrpc;
 import io.davit.proto.operator.v1.OperatorsGrpc;
 import io.davit.proto.operator.v1.ReleasesGrpc;
+import io.davit.proto.operator.v1.SecretsGrpc;
 import io.davit.proto.operator.v1.TokensGrpc;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -219,6 +220,11 @@ public final class Connection implements AutoCloseable {
     /** Returns the stub for the logs of hosts. The controller sets the deadline. */
     public LogsGrpc.LogsBlockingStub logs() {
         return LogsGrpc.newBlockingStub(calls);
+    }
+
+    public SecretsGrpc.SecretsBlockingStub secrets() {
+        return SecretsGrpc.newBlockingStub(calls)
+                .withDeadlineAfter(UNARY.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Tokens. */

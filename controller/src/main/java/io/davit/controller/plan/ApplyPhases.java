@@ -84,6 +84,7 @@ final class ApplyPhases {
     void planWorkers() {
         var cluster = bindApprovedHosts();
         HostChecks.check(cluster, plan);
+        SecretChecks.check(input, cluster, plan);
         checkRemovals(cluster);
         if (cluster.complete()) {
             checkConnectivity(cluster);
@@ -116,6 +117,7 @@ final class ApplyPhases {
 
     private void checkHosts(PlanContext cluster) {
         HostChecks.check(cluster, plan);
+        SecretChecks.check(input, cluster, plan);
         NetworkChecks.checkVirtualIp(input, plan);
     }
 

@@ -129,6 +129,12 @@ public final class SimulatedMaterial implements MaterialSource, SecretResolver {
     }
 
     private final class Made implements Material {
+
+        @Override
+        public boolean hasUserSecret(String name) {
+            return false;
+        }
+
         private final String cluster;
 
         Made(String cluster) {

@@ -61,6 +61,7 @@ public final class Observer {
                         .addFeatures(AgentFeature.AGENT_FEATURE_KEEPS_VOLUMES)
                         .addFeatures(AgentFeature.AGENT_FEATURE_MAINTAINS_ETCD)
                         .addFeatures(AgentFeature.AGENT_FEATURE_SETS_DATA_ASIDE)
+                        .addFeatures(AgentFeature.AGENT_FEATURE_REGISTRY_AUTH)
                         .addFeatures(AgentFeature.AGENT_FEATURE_PAGES_NODES);
         var packages =
                 InstalledPackages.of(

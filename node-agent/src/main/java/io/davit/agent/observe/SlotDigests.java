@@ -14,7 +14,7 @@ public record SlotDigests(Optional<Secret> key) {
 
     /** Empty for a secret slot while there is no key. */
     public Optional<String> digest(Slot slot, byte[] content) {
-        return slot.secret()
+        return slot.hides(content)
                 ? key.map(secret -> Digests.hmacHex(secret, content))
                 : Optional.of(Digests.sha256Hex(content));
     }

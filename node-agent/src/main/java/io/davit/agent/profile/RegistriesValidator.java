@@ -1,12 +1,12 @@
 package io.davit.agent.profile;
 
 import io.davit.common.Names;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * k3s' registries.yaml in the one form that Davit writes: mirrors with endpoints and rewrites, and
- * how a registry's certificate is judged. Credentials are not among it.
+ * Accepts K3s' registries.yaml only in the form that Davit writes: mirrors, TLS and credentials.
  */
 final class RegistriesValidator implements Validator {
 
@@ -17,7 +17,10 @@ final class RegistriesValidator implements Validator {
             List.of(
                     Pattern.compile("(mirrors|configs):"),
                     Pattern.compile("  \"(\\*|[A-Za-z0-9.-]+(:[0-9]{1,5})?)\":"),
-                    Pattern.compile("    (endpoint|rewrite|tls):"),
+                    Pattern.compile("    (endpoint|rewrite|tls|auth):"),
+                    Pattern.compile(
+                            "      (username|password|auth|identity_token):"
+                                    + " \"(?:[^\"\\\\]++|\\\\[\"\\\\u])*+\""),
                     Pattern.compile("    endpoint: \\[]"),
                     Pattern.compile(
                             "      -"
@@ -25,6 +28,15 @@ final class RegistriesValidator implements Validator {
                     Pattern.compile("      " + TEXT + ": " + TEXT),
                     Pattern.compile("      (ca|cert|key)_file: \"/[A-Za-z0-9._/-]+\""),
                     Pattern.compile("      insecure_skip_verify: (true|false)"));
+
+    /** Also matches a file that someone edited by hand, in block or flow style. */
+    private static final Pattern CREDENTIALS =
+            Pattern.compile("(?m)^[^\"\\n]*\\b(auth|password)\\s*:");
+
+    @Override
+    public boolean findsSecret(byte[] content) {
+        return CREDENTIALS.matcher(new String(content, StandardCharsets.UTF_8)).find();
+    }
 
     @Override
     public void validate(byte[] content) {
@@ -38,7 +50,9 @@ final class RegistriesValidator implements Validator {
             if (!line.isEmpty() && LINES.stream().noneMatch(p -> p.matcher(line).matches())) {
                 throw new IllegalArgumentException(
                         "line %d, \"%s\": expected mirrors or configs, then a registry, then endpoint, rewrite or tls"
-                                .formatted(number, Names.printable(line)));
+                                .formatted(
+                                        number,
+                                        findsSecret(content) ? "***" : Names.printable(line)));
             }
         }
     }

@@ -60,6 +60,11 @@ public record Slot(
                 false);
     }
 
+    /** Returns whether this content must be hidden from digests and diffs. */
+    public boolean hides(byte[] content) {
+        return secret || validator.findsSecret(content);
+    }
+
     Slot judgedBy(ExternalValidator program) {
         return with(writtenOnce, Optional.of(program), optional);
     }

@@ -9,4 +9,9 @@ public interface Validator {
      *     value in the message
      */
     void validate(byte[] content);
+
+    /** Returns whether this content is secret, in a slot that need not contain a secret. */
+    default boolean findsSecret(byte[] content) {
+        return false;
+    }
 }

@@ -1,5 +1,6 @@
 package io.davit.agent.profile;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,11 +40,33 @@ class RegistriesValidatorTest {
         assertThatCode(() -> validate("{}\n")).doesNotThrowAnyException();
     }
 
+    @Test
+    void credentialsAreAcceptedAndMakeTheFileSecret() {
+        String text =
+                GOOD + "    auth:\n      password: \"" + "a\\\"\\u000a".repeat(10_000) + "\"\n";
+        validate(text);
+        assertThat(isSecret(text)).isTrue();
+        assertThat(isSecret("configs: {r: {auth: {password: x}}}")).as("edited by hand").isTrue();
+        assertThat(isSecret(GOOD + "      \"auth:\": \"password:\"\n")).isFalse();
+    }
+
+    @Test
+    void anErrorDoesNotShowAPassword() {
+        assertThatThrownBy(() -> validate(GOOD + "    auth:\n      password: hunter2\n"))
+                .message()
+                .contains("line 17")
+                .doesNotContain("hunter2");
+    }
+
+    private static boolean isSecret(String text) {
+        return K3sUnits.registries("worker").hides(text.getBytes(StandardCharsets.UTF_8));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "    auth:",
-                "      password: \"x\"",
+                "    auth: x",
+                "      password: x",
                 "      ca_file: \"relative\"",
                 "      - \"file:///etc/passwd\"",
                 "other:",

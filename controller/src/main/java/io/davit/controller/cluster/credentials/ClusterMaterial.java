@@ -242,14 +242,21 @@ public final class ClusterMaterial implements MaterialSource {
 
     @Override
     public Material material(String cluster) {
+        var user = new UserSecrets(records, secrets);
         return StoredMaterial.find(records, secrets, cluster)
-                .<Material>map(stored -> new LookUp(stored, inventoryKeys))
-                .orElse(Material.NOT_MADE);
+                .<Material>map(stored -> new LookUp(stored, user, inventoryKeys))
+                .orElseGet(() -> new Material.NotMade(user.names(cluster)));
     }
 
     /** Compares what hosts report with what is stored. */
-    private record LookUp(StoredMaterial stored, Function<HostId, Secret> inventoryKeys)
+    private record LookUp(
+            StoredMaterial stored, UserSecrets user, Function<HostId, Secret> inventoryKeys)
             implements Material {
+
+        @Override
+        public boolean hasUserSecret(String name) {
+            return user.names(stored.cluster()).contains(name);
+        }
 
         @Override
         public boolean made() {
@@ -281,7 +288,9 @@ public final class ClusterMaterial implements MaterialSource {
                     case Content.Literal literal ->
                             bytes.writeBytes(literal.text().getBytes(StandardCharsets.UTF_8));
                     case Content.SecretRef reference -> {
-                        Optional<Secret> value = stored.find(reference);
+                        Optional<Secret> value =
+                                stored.find(reference)
+                                        .or(() -> user.resolve(stored.cluster(), reference));
                         if (value.isEmpty()) {
                             return Optional.empty();
                         }

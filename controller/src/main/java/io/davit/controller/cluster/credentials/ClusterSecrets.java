@@ -21,6 +21,7 @@ public final class ClusterSecrets implements SecretResolver {
     public Secret resolve(String cluster, Content.SecretRef reference) {
         return StoredMaterial.find(records, secrets, cluster)
                 .flatMap(material -> material.find(reference))
+                .or(() -> new UserSecrets(records, secrets).resolve(cluster, reference))
                 .orElseThrow(() ->
                         new IllegalStateException(
                                 "cannot resolve %s version %d: cluster %s has no such secret"

@@ -42,6 +42,7 @@ final class FromWire {
         return switch (feature) {
             case AGENT_FEATURE_SETS_DATA_ASIDE -> Optional.of(AgentFeature.SETS_DATA_ASIDE);
             case AGENT_FEATURE_KEEPS_VOLUMES -> Optional.of(AgentFeature.KEEPS_VOLUMES);
+            case AGENT_FEATURE_REGISTRY_AUTH -> Optional.of(AgentFeature.REGISTRY_AUTH);
             case AGENT_FEATURE_PAGES_NODES -> Optional.of(AgentFeature.PAGES_NODES);
             case AGENT_FEATURE_MAINTAINS_ETCD -> Optional.of(AgentFeature.MAINTAINS_ETCD);
             case AGENT_FEATURE_UNSPECIFIED, UNRECOGNIZED -> Optional.empty();

@@ -10,5 +10,7 @@ public enum AgentFeature {
     /** The agent lists nodes page by page, without a limit. */
     PAGES_NODES,
     /** The agent reads etcd's alarms, and can compact, defragment and clear NOSPACE. */
-    MAINTAINS_ETCD
+    MAINTAINS_ETCD,
+    /** The agent accepts credentials in registries.yaml, and treats that file as a secret. */
+    REGISTRY_AUTH
 }

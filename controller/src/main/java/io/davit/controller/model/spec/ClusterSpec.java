@@ -10,7 +10,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * A cluster as wanted, with every default filled in.
@@ -155,6 +157,19 @@ public record ClusterSpec(
         return host.has(Role.CONTROL_PLANE) ? k3sVersion : workerVersion();
     }
 
+    /** Returns the names of the secrets that the spec refers to. */
+    public SortedSet<String> secretNames() {
+        var names = new TreeSet<String>();
+        for (var credentials : registries.auth().values()) {
+            for (SpecValue value : credentials.values()) {
+                if (value instanceof SpecValue.SecretReference(var secret)) {
+                    names.add(secret);
+                }
+            }
+        }
+        return names;
+    }
+
     public Optional<PoolSpec> pool(String wanted) {
         return pools.stream().filter(pool -> pool.name().equals(wanted)).findFirst();
     }
@@ -221,16 +236,21 @@ public record ClusterSpec(
      *
      * @param mirrors by registry host name, or "*"
      * @param tls by registry host name
+     * @param auth the credentials of the registries that have any; each is also in {@code tls}
      * @see <a href="https://docs.k3s.io/installation/private-registry">private registry</a>
      */
-    public record Registries(Map<String, Mirror> mirrors, Map<String, RegistryTls> tls) {
+    public record Registries(
+            Map<String, Mirror> mirrors,
+            Map<String, RegistryTls> tls,
+            Map<String, Map<String, SpecValue>> auth) {
 
         /** Images come from where their names say. */
-        public static final Registries NONE = new Registries(Map.of(), Map.of());
+        public static final Registries NONE = new Registries(Map.of(), Map.of(), Map.of());
 
         public Registries {
             mirrors = Collections.unmodifiableSortedMap(new TreeMap<>(mirrors));
             tls = Collections.unmodifiableSortedMap(new TreeMap<>(tls));
+            auth = Collections.unmodifiableSortedMap(new TreeMap<>(auth));
         }
 
         public boolean isEmpty() {

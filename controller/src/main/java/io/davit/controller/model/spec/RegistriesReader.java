@@ -52,9 +52,15 @@ final class RegistriesReader {
                     mirrors.put(name, mirror(mirror));
                 });
         var tls = new TreeMap<String, RegistryTls>();
-        registries(fields, "configs").forEach((name, config) -> tls.put(name, config(config)));
+        var auth = new TreeMap<String, Map<String, SpecValue>>();
+        registries(fields, "configs")
+                .forEach((name, config) -> {
+                    auth.put(name, new RegistryAuthReader(problems).read(config));
+                    tls.put(name, config(config));
+                });
+        auth.values().removeIf(Map::isEmpty);
         fields.end();
-        return new Registries(mirrors, tls);
+        return new Registries(mirrors, tls, auth);
     }
 
     private Map<String, FieldReader> registries(FieldReader fields, String key) {
@@ -163,14 +169,6 @@ final class RegistriesReader {
 
     /** One without anything counts: with it what "*" says is not for this registry. */
     private RegistryTls config(FieldReader fields) {
-        fields.node("auth")
-                .ifPresent(node ->
-                        problems.add(
-                                node.place(),
-                                fields.path("auth"),
-                                "not-yet",
-                                "a spec must not contain passwords",
-                                "remove it, and give the Pods an imagePullSecret"));
         var tls = fields.section("tls").map(this::tls);
         fields.end();
         return tls.orElse(RegistryTls.DEFAULT);

@@ -180,6 +180,13 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
         spec.registries()
                 .tls()
                 .forEach((name, tls) -> flat.put("registries.configs." + name, tls.toString()));
+        spec.registries()
+                .auth()
+                .forEach((name, auth) ->
+                        auth.forEach((key, value) ->
+                                flat.put(
+                                        "registries.configs.%s.auth.%s".formatted(name, key),
+                                        value.toString())));
         for (PoolSpec pool : spec.pools()) {
             String path = "pools[" + pool.name() + "]";
             flat.put(path + ".max", "" + pool.max());

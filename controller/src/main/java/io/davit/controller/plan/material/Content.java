@@ -2,6 +2,7 @@ package io.davit.controller.plan.material;
 
 import io.davit.common.Kind;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -9,6 +10,8 @@ import java.util.Set;
  * the referenced values in as it sends; a plan can be printed, stored and compared.
  */
 public record Content(List<Part> parts) {
+
+    private static final String USER_PREFIX = "user/";
 
     public Content {
         parts = List.copyOf(parts);
@@ -20,6 +23,11 @@ public record Content(List<Part> parts) {
 
     public static Content of(Part... parts) {
         return new Content(List.of(parts));
+    }
+
+    /** Returns a reference to a user's secret, which resolves to a quoted JSON or YAML string. */
+    public static SecretRef userSecret(String name) {
+        return new SecretRef(USER_PREFIX + name, 1);
     }
 
     /** Whether it has the value of one of these pieces of material, of any version. */
@@ -42,5 +50,13 @@ public record Content(List<Part> parts) {
      * @param version counts from 1; a rotated secret has a higher one
      */
     @Kind("SecretRef")
-    public record SecretRef(String name, int version) implements Part {}
+    public record SecretRef(String name, int version) implements Part {
+
+        /** Returns the name of the user's secret, or empty for material that Davit generates. */
+        public Optional<String> userSecret() {
+            return Optional.of(name)
+                    .filter(it -> it.startsWith(USER_PREFIX))
+                    .map(it -> it.substring(USER_PREFIX.length()));
+        }
+    }
 }

@@ -6,6 +6,7 @@ import io.davit.common.RestartInputs;
 import io.davit.common.Secret;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A look-up that lets a plan compare what it may not carry. Pure: same question, same answer. While
@@ -84,40 +85,51 @@ public interface Material {
         return Optional.of(text.toString().getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Returns whether {@code davit secret set} has stored a secret with this name. */
+    boolean hasUserSecret(String name);
+
     /** The look-up of a cluster that does not exist yet. */
-    Material NOT_MADE =
-            new Material() {
-                @Override
-                public boolean made() {
-                    return false;
-                }
+    Material NOT_MADE = new NotMade(Set.of());
 
-                @Override
-                public AgentToken agentToken() {
-                    return AgentToken.FIRST;
-                }
+    /** The same for a cluster whose secrets are already stored. */
+    record NotMade(Set<String> userSecrets) implements Material {
 
-                @Override
-                public ServerCredentials serverCredentials() {
-                    return ServerCredentials.FIRST;
-                }
+        @Override
+        public boolean hasUserSecret(String name) {
+            return userSecrets.contains(name);
+        }
 
-                @Override
-                public Optional<SlotDigests> digests(
-                        HostId host, String slot, boolean secret, Content content) {
-                    return literals(content)
-                            .filter(_ -> !secret)
-                            .map(bytes -> digestsOf(slot, bytes, Optional.empty()));
-                }
+        @Override
+        public boolean made() {
+            return false;
+        }
 
-                @Override
-                public Optional<String> issuerSha256(String issuer) {
-                    return Optional.empty();
-                }
+        @Override
+        public AgentToken agentToken() {
+            return AgentToken.FIRST;
+        }
 
-                @Override
-                public boolean isEtcdIssuer(String sha256) {
-                    return false;
-                }
-            };
+        @Override
+        public ServerCredentials serverCredentials() {
+            return ServerCredentials.FIRST;
+        }
+
+        @Override
+        public Optional<SlotDigests> digests(
+                HostId host, String slot, boolean secret, Content content) {
+            return literals(content)
+                    .filter(_ -> !secret)
+                    .map(bytes -> digestsOf(slot, bytes, Optional.empty()));
+        }
+
+        @Override
+        public Optional<String> issuerSha256(String issuer) {
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean isEtcdIssuer(String sha256) {
+            return false;
+        }
+    }
 }

@@ -8,6 +8,11 @@ public record NextMaterial(Material now, AgentToken agentToken, ServerCredential
         implements Material {
 
     @Override
+    public boolean hasUserSecret(String name) {
+        return now.hasUserSecret(name);
+    }
+
+    @Override
     public boolean made() {
         return now.made();
     }

@@ -16,6 +16,11 @@ public record SettledMaterial(Material now) implements Material {
     }
 
     @Override
+    public boolean hasUserSecret(String name) {
+        return now.hasUserSecret(name);
+    }
+
+    @Override
     public boolean made() {
         return now.made();
     }

@@ -3,9 +3,11 @@ package io.davit.controller.plan.role;
 import static io.davit.common.ConfigYaml.quoted;
 
 import io.davit.controller.model.spec.ClusterSpec.Registries;
+import io.davit.controller.model.spec.SpecValue;
 import io.davit.controller.plan.host.HostWork;
 import io.davit.controller.plan.host.SlotPlace;
 import io.davit.controller.plan.material.Content;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -21,16 +23,19 @@ public final class RegistriesConfig {
 
     /** Drafts the file where a spec has registries, or had some once. */
     public static void draft(HostWork work, String role, Registries registries) {
-        var place = SlotPlace.open(role + ".registries", "0600", "root", "root");
+        var place =
+                new SlotPlace(
+                        role + ".registries", "0600", "root", "root", !registries.auth().isEmpty());
         if (!registries.isEmpty() || work.has(place)) {
-            work.file(place, Content.text(render(registries)), true);
+            work.file(place, content(registries), true);
         }
     }
 
-    static String render(Registries registries) {
+    static Content content(Registries registries) {
         if (registries.isEmpty()) {
-            return "{}\n";
+            return Content.text("{}\n");
         }
+        var parts = new ArrayList<Content.Part>();
         var text = new StringBuilder();
         if (!registries.mirrors().isEmpty()) {
             text.append("mirrors:\n");
@@ -58,8 +63,28 @@ public final class RegistriesConfig {
                     text.append("      insecure_skip_verify: ")
                             .append(tls.insecureSkipVerify())
                             .append('\n');
+                    auth(registries.auth().getOrDefault(name, Map.of()), text, parts);
                 });
-        return text.toString();
+        parts.add(new Content.Literal(text.toString()));
+        return new Content(parts);
+    }
+
+    /** Moves the text to the parts before each secret. */
+    private static void auth(
+            Map<String, SpecValue> auth, StringBuilder text, List<Content.Part> parts) {
+        text.append(auth.isEmpty() ? "" : "    auth:\n");
+        auth.forEach((key, value) -> {
+            text.append("      ").append(key).append(": ");
+            switch (value) {
+                case SpecValue.Text(var plain) -> text.append(quoted(plain));
+                case SpecValue.SecretReference(var name) -> {
+                    parts.add(new Content.Literal(text.toString()));
+                    parts.add(Content.userSecret(name));
+                    text.setLength(0);
+                }
+            }
+            text.append('\n');
+        });
     }
 
     private static void file(StringBuilder text, String key, String path) {

@@ -71,6 +71,11 @@ public final class AccessTable {
 
         operator("davit.operator.v1.Logs/Read", AccessLevel.MAINTAINER, Optional.of(QUICK));
 
+        String secrets = "davit.operator.v1.Secrets/";
+        operator(secrets + "Set", AccessLevel.ADMIN, Optional.of(QUICK));
+        operator(secrets + "List", AccessLevel.VIEWER, Optional.of(QUICK));
+        operator(secrets + "Remove", AccessLevel.ADMIN, Optional.of(QUICK));
+
         String hosts = "davit.operator.v1.Hosts/";
         operator(hosts + "List", AccessLevel.VIEWER, Optional.of(QUICK));
         operator(hosts + "Approve", AccessLevel.ADMIN, Optional.of(QUICK));
@@ -156,6 +161,7 @@ public final class AccessTable {
                         "davit.operator.v1.Health/Why",
                         "davit.operator.v1.Health/Events",
                         "davit.operator.v1.Logs/Read",
+                        "davit.operator.v1.Secrets/List",
                         "davit.operator.v1.Hosts/List",
                         "davit.operator.v1.Operators/Renew",
                         "davit.operator.v1.Releases/Versions",
@@ -184,6 +190,7 @@ public final class AccessTable {
                         "davit.operator.v1.Health/Why",
                         "davit.operator.v1.Health/Events",
                         "davit.operator.v1.Logs/Read",
+                        "davit.operator.v1.Secrets/List",
                         "davit.operator.v1.Hosts/List",
                         "davit.operator.v1.Agents/List",
                         "davit.operator.v1.Tokens/List",

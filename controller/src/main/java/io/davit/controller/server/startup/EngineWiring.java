@@ -2,6 +2,7 @@ package io.davit.controller.server.startup;
 
 import io.davit.controller.cluster.credentials.ClientCertificates;
 import io.davit.controller.cluster.credentials.MaterialImport;
+import io.davit.controller.cluster.credentials.UserSecrets;
 import io.davit.controller.engine.observe.DatabaseReadings;
 import io.davit.controller.engine.run.Operations.OperationRefusedException;
 import io.davit.controller.fleet.session.FetchableFile;
@@ -17,6 +18,7 @@ import io.davit.controller.server.api.LocalSnapshotsService;
 import io.davit.controller.server.api.LogsService;
 import io.davit.controller.server.api.OperationsService;
 import io.davit.controller.server.api.ReleasesService;
+import io.davit.controller.server.api.SecretsService;
 import io.davit.controller.server.api.SnapshotsService;
 import io.grpc.BindableService;
 import java.util.List;
@@ -128,6 +130,11 @@ public final class EngineWiring {
                 new AgentsService(cluster.upgrades, cluster.agentVersions),
                 new EtcdMaintenanceService(
                         cluster.lifecycle, stored.clusters(), new DatabaseReadings(base.agents())),
+                new SecretsService(
+                        new UserSecrets(base.records(), base.secrets()),
+                        stored.clusters(),
+                        base.changes(),
+                        base.clock()),
                 new LogsService(base.hosts(), stored.clusters(), new HostLogs(base.agents())),
                 new HealthService(
                         stored.clusters(),

@@ -67,6 +67,11 @@ public final class SealedSecrets {
                 });
     }
 
+    /** Stores a secret, replacing any that has this name. */
+    public void put(Transaction transaction, String name, Secret secret) {
+        transaction.put(SECRETS, name, sealer.seal("secret/" + name, secret));
+    }
+
     /** Stores a secret that must not exist yet. */
     public void add(Transaction transaction, String name, Secret secret) {
         transaction.add(SECRETS, name, sealer.seal("secret/" + name, secret));

@@ -86,6 +86,11 @@ class SpecSchemaTest {
                       cert_file: /etc/ssl/node.pem
                       key_file: /etc/ssl/node.key
                       insecure_skip_verify: false
+                    auth:
+                      username: {secret: user}
+                      password: {secret: password}
+                      auth: {secret: both}
+                      identity_token: {secret: token}
               spares: {after: 15m}
               pools:
                 - name: web
@@ -147,6 +152,7 @@ class SpecSchemaTest {
                     Map.entry("tls.cert_file", "/etc/ssl/other.pem"),
                     Map.entry("tls.key_file", "/etc/ssl/other.pem"),
                     Map.entry("tls.insecure_skip_verify", true),
+                    Map.entry("secret", "other"),
                     Map.entry("spares.after", "1h"),
                     Map.entry("pools[0].name", "db"),
                     Map.entry("pools[0].max", 51),
@@ -288,7 +294,7 @@ class SpecSchemaTest {
                                             .remedy()
                                             .replace("valid keys: ", "")
                                             .split(", ")));
-            known.remove("auth"); // known only to be refused: a spec is no place for passwords
+
             var properties = new TreeSet<String>();
             section.schema().path("properties").propertyNames().forEach(properties::add);
             assertThat(properties).as(section.yamlPath()).isEqualTo(known);

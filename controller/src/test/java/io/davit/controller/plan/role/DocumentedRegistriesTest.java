@@ -3,6 +3,8 @@ package io.davit.controller.plan.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.davit.controller.Specs;
+import io.davit.controller.plan.material.Material;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -46,7 +48,11 @@ class DocumentedRegistriesTest {
     void isTakenAsItStandsThere(String documented, String written) {
         var spec = Specs.read(Specs.SMALL + "  registries:\n    " + documented + "\n");
 
-        String text = RegistriesConfig.render(spec.cluster().registries());
+        String text =
+                new String(
+                        Material.literals(RegistriesConfig.content(spec.cluster().registries()))
+                                .orElseThrow(),
+                        StandardCharsets.UTF_8);
 
         assertThat(text.strip().replaceAll("\\s+", " ")).isEqualTo(written.replace('`', '"'));
     }

@@ -8,6 +8,7 @@ import io.davit.controller.Bench;
 import io.davit.controller.Specs;
 import io.davit.controller.model.spec.ValidSpec;
 import io.davit.controller.plan.material.Content;
+import io.davit.controller.plan.material.Material;
 import io.davit.controller.plan.step.AgentWork.WriteFile;
 import io.davit.controller.plan.step.Step;
 import java.io.IOException;
@@ -212,7 +213,13 @@ class RendererTest {
         assertThat(file(spec, "w1/worker/file.worker.registries"))
                 .isEqualTo(file(spec, "s1/control-plane/file.control-plane.registries"))
                 .isEqualTo(golden("registries.yaml"));
-        assertThat(RegistriesConfig.render(Specs.small().cluster().registries()))
+        assertThat(
+                        new String(
+                                Material.literals(
+                                                RegistriesConfig.content(
+                                                        Specs.small().cluster().registries()))
+                                        .orElseThrow(),
+                                StandardCharsets.UTF_8))
                 .isEqualTo(golden("registries-none.yaml"));
     }
 }

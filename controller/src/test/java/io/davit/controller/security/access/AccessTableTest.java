@@ -11,6 +11,7 @@ import io.davit.proto.agent.v1.EnrollmentOuterClass;
 import io.davit.proto.agent.v1.Session;
 import io.davit.proto.operator.v1.HostsGrpc;
 import io.davit.proto.operator.v1.Operator;
+import io.davit.proto.operator.v1.SecretsOuterClass;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor.Builder;
@@ -27,7 +28,8 @@ class AccessTableTest {
         return Stream.of(
                         EnrollmentOuterClass.getDescriptor(),
                         Session.getDescriptor(),
-                        Operator.getDescriptor())
+                        Operator.getDescriptor(),
+                        SecretsOuterClass.getDescriptor())
                 .map(FileDescriptor::getServices)
                 .flatMap(List::stream)
                 .map(ServiceDescriptor::getMethods)

@@ -153,8 +153,9 @@ final class WriteFileKind implements StepKind {
     private static String diff(
             WriteFile write, Slot slot, Optional<SlotReading> there, ReadOnlyHost host)
             throws IOException {
-        if (slot.secret() || !write.hasContent()) {
-            return "--- %1$s\n+++ %1$s\n*** (secret, not shown)\n".formatted(slot.path());
+        String masked = "--- %1$s\n+++ %1$s\n*** (secret, not shown)\n".formatted(slot.path());
+        if (!write.hasContent() || slot.hides(write.getContent().toByteArray())) {
+            return masked;
         }
         String before = "";
         if (there.isPresent() && !there.get().digest().isEmpty()) {
@@ -166,7 +167,9 @@ final class WriteFileKind implements StepKind {
                 return ""; // written by an earlier step whose content is not here
             }
         }
-        return UnifiedDiff.of(slot.path(), before, write.getContent().toStringUtf8());
+        return slot.hides(before.getBytes(StandardCharsets.UTF_8))
+                ? masked
+                : UnifiedDiff.of(slot.path(), before, write.getContent().toStringUtf8());
     }
 
     private static List<Effect> effects(
