@@ -137,6 +137,7 @@ public final class Specs {
                         Registries.NONE,
                         List.of(),
                         Optional.empty(),
+                        false,
                         hosts),
                 1);
     }
@@ -190,6 +191,7 @@ public final class Specs {
                 c.registries(),
                 c.pools(),
                 c.spareAfter(),
+                c.selfHealing(),
                 hosts);
     }
 

@@ -41,7 +41,7 @@ public final class Planner {
     public Plan plan(PlanInput input) {
         var plan = new PlanBuilder();
         switch (input.approval().intent()) {
-            case Intent.Apply _ -> phases(input, plan).planCluster();
+            case Intent.Apply _, Intent.Heal _ -> phases(input, plan).planCluster();
             case Intent.ChangeWorkers _ -> phases(input, plan).planWorkers();
             case Intent.RenewCertificates _ -> CertificateRenewal.plan(fullApply(input), plan);
             case Intent.Snapshot snapshot -> SnapshotStep.plan(input, snapshot, plan);

@@ -29,6 +29,7 @@ import java.util.TreeSet;
  * @param pools workers that join by booting; their members are hosts, too
  * @param spareAfter how long a worker is away until a spare machine takes its place by itself;
  *     empty: none ever does
+ * @param selfHealing the controller repairs drift and single unhealthy hosts on its own
  * @param hosts those that the file names, and the members of its pools
  */
 public record ClusterSpec(
@@ -47,6 +48,7 @@ public record ClusterSpec(
         Registries registries,
         List<PoolSpec> pools,
         Optional<Duration> spareAfter,
+        boolean selfHealing,
         List<HostSpec> hosts) {
 
     /** Where k3s servers and the balancers before them listen. */
@@ -91,6 +93,7 @@ public record ClusterSpec(
                 registries,
                 pools,
                 spareAfter,
+                selfHealing,
                 hosts);
     }
 
@@ -116,6 +119,7 @@ public record ClusterSpec(
                 registries,
                 pools,
                 spareAfter,
+                selfHealing,
                 other);
     }
 

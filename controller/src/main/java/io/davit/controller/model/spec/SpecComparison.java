@@ -192,6 +192,9 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
             flat.put(path + ".max", "" + pool.max());
             labelsAndTaints(flat, path, pool.labels(), pool.taints());
         }
+        if (spec.selfHealing()) {
+            flat.put("selfHealing", "true");
+        }
         spec.spareAfter().ifPresent(it -> flat.put("spares.after", DurationText.of(it)));
         for (HostSpec host : spec.hosts()) {
             if (host.pool().isPresent()) {

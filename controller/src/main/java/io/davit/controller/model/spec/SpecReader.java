@@ -118,6 +118,7 @@ public final class SpecReader {
         var registries = new RegistriesReader(problems).read(body.section("registries"));
         var pools = new PoolReader(problems).read(body);
         var spareAfter = new SparesReader(problems).read(body.section("spares"));
+        boolean selfHealing = body.flag("selfHealing").map(it -> it.value()).orElse(false);
         var hostReader = new HostReader(problems);
         var hosts = hostReader.read(body);
         var upgrade =
@@ -158,6 +159,7 @@ public final class SpecReader {
                         registries,
                         pools,
                         spareAfter,
+                        selfHealing,
                         hosts));
     }
 

@@ -46,6 +46,16 @@ public sealed interface Intent {
         }
     }
 
+    /** Undoes drift and starts stopped services, without an operator and without a new spec. */
+    @Kind("Heal")
+    record Heal() implements Intent {
+
+        @Override
+        public boolean startsAutomatically() {
+            return true;
+        }
+    }
+
     /** Joins, removes or replaces these workers, and leaves all other hosts unchanged. */
     @Kind("ChangeWorkers")
     record ChangeWorkers(Set<String> onlyHosts) implements Intent {

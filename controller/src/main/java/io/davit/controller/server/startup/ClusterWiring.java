@@ -21,6 +21,7 @@ import io.davit.controller.cluster.reconcile.ReconcileContext;
 import io.davit.controller.cluster.reconcile.Reconcilers;
 import io.davit.controller.cluster.reconcile.Reconcilers.Trigger;
 import io.davit.controller.cluster.reconcile.RetiredHostReconciler;
+import io.davit.controller.cluster.reconcile.SelfHealingReconciler;
 import io.davit.controller.cluster.reconcile.SnapshotReconciler;
 import io.davit.controller.cluster.reconcile.SpareReconciler;
 import io.davit.controller.cluster.reconcile.WindowReconciler;
@@ -139,6 +140,9 @@ final class ClusterWiring {
                 "windows", () -> new WindowReconciler(clusters, execution.operations(), clock));
         reconcilers.perCluster("defragmentation", () -> new DefragReconciler(context));
         reconcilers.perCluster("drift", () -> drifts);
+        reconcilers.perCluster(
+                "self-healing",
+                () -> new SelfHealingReconciler(context, execution.health(), drifts::of));
         reconcilers.perHost(
                 "retirement",
                 () -> new RetiredHostReconciler(context, base.hosts(), base.epoch(), ids));

@@ -81,6 +81,7 @@ public final class ClusterBench implements AutoCloseable {
     public final AcceptedClusters clusters;
     public final StoredPoolMembers members;
     public final ClusterLifecycle lifecycle;
+    public final RemainingProblems health;
     final Operations operations;
     public final StoredOperations stored;
     public final EventLog events;
@@ -143,7 +144,7 @@ public final class ClusterBench implements AutoCloseable {
                         snapshotStore,
                         bench.timer,
                         (_, _) -> {});
-        var health = new RemainingProblems(bench.fleet, new HealthReports(events), clock);
+        health = new RemainingProblems(bench.fleet, new HealthReports(events), clock);
         var executor =
                 new Executor(
                         bench.fleet,

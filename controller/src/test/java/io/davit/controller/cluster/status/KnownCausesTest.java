@@ -16,6 +16,16 @@ class KnownCausesTest {
     private static final Map<String, String> TEXTS =
             Map.ofEntries(
                     Map.entry(
+                            "open /etc/etcd/pki/peer.key: no such file or directory",
+                            "certificate or key file"),
+                    Map.entry(
+                            "[ALERT] (812) : config : Fatal errors found in configuration.",
+                            "configuration file is invalid"),
+                    Map.entry(
+                            "no API server passes the HAProxy health check (backend k3s):"
+                                    + " {s1=MAINT, s2=MAINT L7OK}",
+                            "disabled in HAProxy"),
+                    Map.entry(
                             "listen tcp 198.18.0.11:2380: bind: cannot assign requested address",
                             "that the host does not have"),
                     Map.entry("panic: failed to open database", "is damaged"),

@@ -92,6 +92,7 @@ class SpecSchemaTest {
                       auth: {secret: both}
                       identity_token: {secret: token}
               spares: {after: 15m}
+              selfHealing: false
               pools:
                 - name: web
                   role: worker
@@ -153,6 +154,7 @@ class SpecSchemaTest {
                     Map.entry("tls.key_file", "/etc/ssl/other.pem"),
                     Map.entry("tls.insecure_skip_verify", true),
                     Map.entry("secret", "other"),
+                    Map.entry("selfHealing", true),
                     Map.entry("spares.after", "1h"),
                     Map.entry("pools[0].name", "db"),
                     Map.entry("pools[0].max", 51),
