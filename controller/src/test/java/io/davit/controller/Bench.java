@@ -357,6 +357,8 @@ public final class Bench {
                     record = record.withEtcd(established().begin(begun.change()));
             case ControllerWork.MarkEtcdChanged ended ->
                     record = record.withEtcd(established().end(ended.change()));
+            case ControllerWork.MarkEtcdMoved moved ->
+                    record = record.withEtcd(established().moved(moved.member()));
             case ControllerWork.MarkFirstServerStarting first ->
                     record =
                             record.withFirstServer(

@@ -139,7 +139,7 @@ record ControllerProcess(
         var operations = new Operations(executor, stored, agents);
         var lifecycle =
                 new ClusterLifecycle(
-                        new DesiredClusters(reader, versions, clusters),
+                        new DesiredClusters(reader, versions, clusters, agents),
                         clusters,
                         new Acceptance(changes, records),
                         planner,

@@ -34,6 +34,7 @@ record Event(Kind kind, long seed) {
         EVICTION(2),
         SERVICE_DIES(2),
         FILE_CHANGED(2),
+        ADDRESS_CHANGES(3),
         ETCD_DISK_LOST(1),
         DATA_DAMAGED(3),
         MOST_MEMBERS_BURN(1),

@@ -104,6 +104,7 @@ final class Life {
                             });
             case MOST_MEMBERS_BURN -> mostMembersBurn(random);
             case SERVICE_DIES -> damage(random, true);
+            case ADDRESS_CHANGES -> changeAddress(random);
             case FILE_CHANGED -> damage(random, false);
             case DATA_DAMAGED -> damageData(random);
             case ETCD_DISK_LOST -> loseDisk(random);
@@ -311,6 +312,18 @@ final class Life {
                     world.fleet.damage(id, role.text());
                     settle(operator.file);
                 });
+    }
+
+    private void changeAddress(Random random) {
+        var names = List.copyOf(operator.file.hosts().keySet());
+        String name = names.get(random.nextInt(names.size()));
+        var machine = world.machine(name).filter(world.fleet::isConnected);
+        if (finished
+                && machine.isPresent()
+                && (isMissable(machine.get()) || world.fleet.voters().size() == 1)) {
+            world.changeAddress(name, machine.get());
+            settle(operator.file);
+        }
     }
 
     private void loseDisk(Random random) {

@@ -39,6 +39,12 @@ final class Truth {
         }
         same("etcd's members", machines(bindings, file.hosts(Role.ETCD)), fleet.voters());
         same(
+                "etcd's peer URLs",
+                file.hosts(Role.ETCD).stream()
+                        .map(it -> "https://" + world.address(it.name()) + ":2380")
+                        .collect(Collectors.toSet()),
+                Set.copyOf(fleet.peerUrls()));
+        same(
                 "nodes",
                 Stream.concat(
                                 file.hosts(Host::isNode).stream().map(Host::name),

@@ -83,6 +83,7 @@ final class World {
     private final Set<String> cameBackLate = new HashSet<>();
 
     private int unnamed;
+    private int moves;
     private boolean disturbed;
     private Machine controllerHost;
     private StateDisk state;
@@ -195,6 +196,13 @@ final class World {
         cluster()
                 .flatMap(it -> it.spec().cluster().host(name))
                 .ifPresent(host -> addresses.put(name, host.address()));
+    }
+
+    /** A machine gets a new address, and the operator writes it into the file. */
+    void changeAddress(String name, HostId machine) {
+        String address = "198.18.0." + (249 - moves++);
+        fleet.changeAddress(machine, address);
+        addresses.put(name, address);
     }
 
     /** The controller looks once for what it does by itself, and does that. */

@@ -73,7 +73,7 @@ final class SimulatedEtcd {
     /** A member; it has no name before it has started. */
     private static final class Member {
         private final String id;
-        private final String peerUrl;
+        private String peerUrl;
         private String name = "";
         private boolean learner;
 
@@ -185,9 +185,28 @@ final class SimulatedEtcd {
 
     private Optional<Member> memberOf(SimulatedHost host) {
         return host.unit(ROLE, "etcd")
-                .filter(unit -> unit.started && !unit.hung)
+                .filter(unit -> unit.started && !unit.hung && listensOn(unit, host.address))
                 .map(unit -> disks.get(unit.parameters.get("data-dir")))
                 .flatMap(id -> find(it -> it.id.equals(id)));
+    }
+
+    private static boolean listensOn(SimulatedHost.Unit unit, String address) {
+        byte[] config = unit.read.get("etcd.config");
+        return config == null
+                || new String(config, StandardCharsets.UTF_8).contains("//" + address + ":2379");
+    }
+
+    List<String> peerUrls() {
+        return members.stream().map(it -> it.peerUrl).toList();
+    }
+
+    private StepOutcome update(Member member, String url) {
+        if (find(it -> !it.id.equals(member.id) && it.peerUrl.equals(url)).isPresent()) {
+            return new StepOutcome.Failed("etcdserver: Peer URLs already exists", List.of());
+        }
+        lost.add(member.peerUrl);
+        member.peerUrl = url;
+        return new StepOutcome.Changed("updated " + url);
     }
 
     private Set<String> running() {
@@ -291,6 +310,7 @@ final class SimulatedEtcd {
                                     !"false".equals(work.args().get("learner")));
             case "downgrade-enable", "downgrade-cancel" ->
                     downgrade(work.args().getOrDefault("to", ""));
+            case "member-update" -> update(member.orElseThrow(), url);
             case "member-promote" -> promote(member);
             case "member-remove" -> member.isEmpty() ? nothing() : remove(member.get());
             default -> throw new IllegalArgumentException("no action " + work.action());

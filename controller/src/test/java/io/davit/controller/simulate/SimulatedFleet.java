@@ -4,6 +4,7 @@ import io.davit.common.Digests;
 import io.davit.common.HostId;
 import io.davit.common.NodeState;
 import io.davit.common.ProbeDetails.LocalPath;
+import io.davit.controller.Facts;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.fleet.session.ArtifactGate;
 import io.davit.controller.fleet.session.Batch;
@@ -133,6 +134,23 @@ public final class SimulatedFleet implements Agents {
     /** The host runs the agent of a release that has none of the optional features. */
     public synchronized void withoutFeatures(HostId id) {
         host(id).features = Set.of();
+    }
+
+    /** The machine gets another address, and its agent reconnects from there. */
+    public synchronized void changeAddress(HostId id, String address) {
+        var host = host(id);
+        host.address = address;
+        var card = new HostFacts.NetworkInterface("eth0", address, 24, 1);
+        host.facts =
+                Facts.with(
+                        host.facts,
+                        Map.of("addresses", List.of(address), "interfaces", List.of(card)));
+        timer.changed();
+    }
+
+    /** Returns the peer URLs of the etcd members. */
+    public synchronized List<String> peerUrls() {
+        return world.etcd().peerUrls();
     }
 
     /** The host lacks this file from now on. */

@@ -34,7 +34,7 @@ public final class SimulatedHost {
     private static final long GIBI = 1L << 30;
 
     final HostId id;
-    final String address;
+    String address;
     final Map<String, Role> roles = new TreeMap<>();
 
     /** What it says of roles, whatever is there. */

@@ -127,6 +127,8 @@ public sealed interface Action {
             ADD,
             /** A learner gets its vote, once it has what the others have. */
             PROMOTE,
+            /** A member gets a new peer URL. */
+            UPDATE,
             /** Another host is no member any more. */
             REMOVE,
             /** The data get the form of the minor version before. */

@@ -179,6 +179,7 @@ final class EtcdProfile {
                                         Pattern.compile(PEER_URL + "(," + PEER_URL + "){0,7}"))),
                         new Action.SetAside(DATA, DATA_DIR, List.of(), List.of(), Optional.empty()),
                         membership("member-promote", Task.PROMOTE, Map.of()),
+                        membership("member-update", Task.UPDATE, Map.of()),
                         membership("member-remove", Task.REMOVE, Map.of()),
                         new Action.EtcdTask(
                                 "downgrade-enable",

@@ -72,7 +72,22 @@ public final class HostNetwork implements Network {
                 address.length() == 8 || address.startsWith(V4_MAPPED)
                         ? address.endsWith("7F")
                         : address.equals("00000000000000000000000001000000");
-        found.add(new Listener(loopback, Integer.parseInt(local[1], 16)));
+        found.add(new Listener(loopback, Integer.parseInt(local[1], 16), ipv4(address)));
+    }
+
+    /** Converts the little-endian hex form of /proc/net/tcp. */
+    private static String ipv4(String hex) {
+        if (hex.length() != 8 || hex.equals("00000000")) {
+            return "";
+        }
+        long bits = Long.parseLong(hex, 16);
+        return (bits & 255)
+                + "."
+                + ((bits >> 8) & 255)
+                + "."
+                + ((bits >> 16) & 255)
+                + "."
+                + (bits >> 24);
     }
 
     @Override

@@ -7,8 +7,12 @@ import java.util.List;
 /** The host's network, read only. */
 public interface Network {
 
-    /** A TCP socket that listens. */
-    record Listener(boolean loopback, int port) {}
+    /**
+     * A TCP socket that listens.
+     *
+     * @param address the IPv4 address that it is bound to; empty for a wildcard or IPv6 socket
+     */
+    record Listener(boolean loopback, int port, String address) {}
 
     /** All listening TCP sockets. */
     List<Listener> listeners() throws IOException;

@@ -38,7 +38,7 @@ public final class FakeNetwork implements Network {
     @Override
     public List<Listener> listeners() {
         asked.incrementAndGet();
-        return listening.stream().sorted().map(port -> new Listener(false, port)).toList();
+        return listening.stream().sorted().map(port -> new Listener(false, port, "")).toList();
     }
 
     /** How often somebody asked who listens, which costs the kernel a walk over all connections. */

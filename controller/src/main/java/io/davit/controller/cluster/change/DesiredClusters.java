@@ -3,6 +3,7 @@ package io.davit.controller.cluster.change;
 import io.davit.controller.cluster.accepted.AcceptedClusters;
 import io.davit.controller.engine.operation.NextSpec;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
+import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.model.spec.ClusterSpec;
 import io.davit.controller.model.spec.OtherClusters;
 import io.davit.controller.model.spec.PoolMembers;
@@ -20,6 +21,7 @@ import io.davit.controller.plan.step.ClusterRecord;
 import io.davit.controller.security.audit.Actor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,8 +33,11 @@ public final class DesiredClusters {
     private final SpecReader reader;
     private final ClusterVersions versions;
     private final AcceptedClusters clusters;
+    private final Agents agents;
 
-    public DesiredClusters(SpecReader reader, ClusterVersions versions, AcceptedClusters clusters) {
+    public DesiredClusters(
+            SpecReader reader, ClusterVersions versions, AcceptedClusters clusters, Agents agents) {
+        this.agents = agents;
         this.reader = reader;
         this.versions = versions;
         this.clusters = clusters;
@@ -210,7 +215,9 @@ public final class DesiredClusters {
                     accepted,
                     List.of());
         }
-        var comparison = SpecComparison.of(accepted.get().spec(), read, replaced);
+        var movable = new HashSet<>(replaced);
+        movable.addAll(MovedHosts.of(spec.cluster(), accepted.get().bindings(), agents.hosts()));
+        var comparison = SpecComparison.of(accepted.get().spec(), read, movable);
         var members = PoolMembers.of(accepted.get().spec().cluster());
         var problems = new ArrayList<>(comparison.problems());
         problems.addAll(PoolMembers.problems(read, members));

@@ -5,6 +5,7 @@ import io.davit.controller.cluster.accepted.StandIn;
 import io.davit.controller.cluster.snapshot.Safekeeping;
 import io.davit.controller.fleet.health.HostHealth.CertificateLife;
 import io.davit.controller.fleet.health.HostHealth.FileSystem;
+import io.davit.controller.model.observed.AddressMismatch;
 import io.davit.controller.model.version.VersionConcern;
 import java.time.Duration;
 import java.time.Instant;
@@ -134,6 +135,24 @@ public sealed interface Finding {
                             .formatted(workload.name())
                     + " be pulled, give the node access to the registry, or configure a mirror in"
                     + " spec.registries";
+        }
+    }
+
+    /** A host's agent connects from another address than the spec has. */
+    record AddressChanged(String host, AddressMismatch mismatch) implements Finding {
+        @Override
+        public String text() {
+            return host + ": " + mismatch.cause();
+        }
+
+        @Override
+        public String cause() {
+            return "the host's address changed, but the cluster still uses the old one";
+        }
+
+        @Override
+        public String remedy() {
+            return mismatch.remedy();
         }
     }
 

@@ -15,6 +15,7 @@ import io.davit.controller.cluster.status.Finding.SteppedIn;
 import io.davit.controller.cluster.status.Finding.SystemWorkloadLacks;
 import io.davit.controller.cluster.status.Finding.VirtualIpMisplaced;
 import io.davit.controller.fleet.health.HostHealth;
+import io.davit.controller.model.observed.AddressMismatch;
 import io.davit.controller.model.observed.ObservedHost;
 import io.davit.controller.model.spec.ClusterSpec.HostSpec;
 import io.davit.controller.model.spec.Role;
@@ -44,10 +45,14 @@ final class Findings {
         this.readings = readings;
     }
 
-    /** Roles come first; each kind in the spec's order. */
+    /**
+     * Changed addresses come first, because they explain failed roles. Roles follow; each kind in
+     * the spec's order.
+     */
     static List<Finding> of(ClusterReadings readings) {
         var findings = new Findings(readings);
         var hosts = readings.cluster().spec().cluster().hosts();
+        hosts.forEach(findings::address);
         hosts.forEach(findings::roles);
         findings.virtualIp();
         findings.systemWorkloads();
@@ -66,6 +71,12 @@ final class Findings {
         findings.snapshots();
         readings.standIns().stream().map(SteppedIn::new).forEach(findings.found::add);
         return findings.found;
+    }
+
+    private void address(HostSpec host) {
+        readings.seen(host)
+                .flatMap(machine -> AddressMismatch.of(host, machine))
+                .ifPresent(it -> found.add(new Finding.AddressChanged(host.name(), it)));
     }
 
     private void roles(HostSpec host) {

@@ -113,6 +113,8 @@ final class ControllerSteps {
                         mark(cluster, r -> change(r, etcd -> etcd.begin(begun.change())));
                 case ControllerWork.MarkEtcdChanged ended ->
                         mark(cluster, r -> change(r, etcd -> etcd.end(ended.change())));
+                case ControllerWork.MarkEtcdMoved moved ->
+                        mark(cluster, r -> change(r, etcd -> etcd.moved(moved.member())));
                 case ControllerWork.MarkFirstServerStarting first ->
                         mark(cluster, r -> choose(r, first));
                 case ControllerWork.MarkFirstServerStarted first ->

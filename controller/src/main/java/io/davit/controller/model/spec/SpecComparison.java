@@ -16,8 +16,8 @@ import java.util.TreeSet;
  * <table>
  *   <caption>fields</caption>
  *   <tr><td>live</td><td>k3s.version and etcd.version (the planner knows from what runs which may come next), k3s.server, k3s.agent (but cluster-domain), etcd's settings (a quota only grows), endpoint, the load balancers' port, registries, pools, spares, labels and taints of a host,
- *       new and removed hosts, a host's roles, the address of a host whose machine is replaced</td></tr>
- *   <tr><td>fixed</td><td>network, cluster-domain, service-node-port-range, a machine's address</td></tr>
+ *       new and removed hosts, a host's roles, the address of a host whose machine is replaced or has moved</td></tr>
+ *   <tr><td>fixed</td><td>network, cluster-domain, service-node-port-range</td></tr>
  * </table>
  *
  * @param changes all fields that differ, by path
@@ -35,9 +35,9 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
 
     /**
      * @param read the reading of the new spec, which must be valid
-     * @param replaced names of hosts whose place another machine takes, also at another address
+     * @param movable names of the hosts whose address may change
      */
-    public static SpecComparison of(ValidSpec accepted, ReadSpec read, Set<String> replaced) {
+    public static SpecComparison of(ValidSpec accepted, ReadSpec read, Set<String> movable) {
         var next = read.spec().orElseThrow();
         var before = flat(accepted.cluster());
         var after = flat(next.cluster());
@@ -50,7 +50,7 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
             String now = after.getOrDefault(path, "");
             if (!old.equals(now)) {
                 changes.add(new FieldChange(path, old, now));
-                if (!isReplaced(path, replaced)) {
+                if (!isMovable(path, movable)) {
                     judge(path, old, now, read, problems);
                 }
             }
@@ -65,9 +65,9 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
                 .toList();
     }
 
-    private static boolean isReplaced(String path, Set<String> replaced) {
+    private static boolean isMovable(String path, Set<String> movable) {
         return path.endsWith("].address")
-                && replaced.contains(path.substring("hosts[".length(), path.indexOf(']')));
+                && movable.contains(path.substring("hosts[".length(), path.indexOf(']')));
     }
 
     private static void judge(
@@ -88,9 +88,9 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
                     place,
                     path,
                     "address",
-                    "%s would change from %s to %s, but the address of a machine cannot change"
+                    "%s would change from %s to %s, but the host's machine is offline, does not connect from the new address, or does not have it"
                             .formatted(path, old, now),
-                    "keep %s; if another machine replaces this one, apply with --replace %s"
+                    "change the address on the host first, and wait until `davit hosts` shows it; or keep %s; if another machine replaces this one, apply with --replace %s"
                             .formatted(old, path.substring("hosts[".length(), path.indexOf(']'))));
             return;
         }

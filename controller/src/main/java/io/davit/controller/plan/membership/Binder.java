@@ -1,5 +1,6 @@
 package io.davit.controller.plan.membership;
 
+import io.davit.controller.model.observed.AddressMismatch;
 import io.davit.controller.model.observed.HostFacts;
 import io.davit.controller.model.observed.ObservedHost;
 import io.davit.controller.model.spec.ClusterSpec.HostSpec;
@@ -185,15 +186,8 @@ public final class Binder {
                                 replacement(spec)));
             }
         }
-        if (bound.connected() && !bound.peerAddress().equals(spec.address())) {
-            draft.block(
-                    blocker(
-                            spec,
-                            "the host's agent connects from %s, but the spec has the address %s"
-                                    .formatted(bound.peerAddress(), spec.address()),
-                            "restore the machine's original address, or check for NAT between the"
-                                    + " host and the controller"));
-        }
+        AddressMismatch.of(spec, bound)
+                .ifPresent(it -> draft.block(blocker(spec, it.cause(), it.remedy())));
     }
 
     /** How a machine comes back under its name that was made anew, or that another one replaces. */

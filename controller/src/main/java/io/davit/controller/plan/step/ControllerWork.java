@@ -146,6 +146,15 @@ public sealed interface ControllerWork extends Work {
         }
     }
 
+    /** Records the new address of an etcd member, after etcd has its new peer URL. */
+    @Kind("MarkEtcdMoved")
+    record MarkEtcdMoved(EtcdState.Member member) implements ControllerWork {
+        @Override
+        public String what() {
+            return "etcd member " + member.host() + " at " + member.address();
+        }
+    }
+
     /** First server none → starting: no other server may start before it has started. */
     @Kind("MarkFirstServerStarting")
     record MarkFirstServerStarting(String host, HostId hostId) implements ControllerWork {

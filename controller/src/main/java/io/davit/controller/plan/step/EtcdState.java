@@ -91,6 +91,15 @@ public sealed interface EtcdState {
             return new Bootstrapped(incarnation, token, members, Optional.of(next));
         }
 
+        /** Returns this state with a member's new address. */
+        public Bootstrapped moved(Member member) {
+            var next =
+                    members.stream()
+                            .map(it -> it.at(member.address()).equals(member) ? member : it)
+                            .toList();
+            return new Bootstrapped(incarnation, token, next, change);
+        }
+
         /**
          * It has joined or left.
          *
@@ -145,7 +154,12 @@ public sealed interface EtcdState {
      * @param dataDirectory name below /var/lib/etcd; a host that becomes a member once more has
      *     another one, so that nobody ever starts from an old disk
      */
-    record Member(String host, HostId hostId, String address, String dataDirectory) {}
+    record Member(String host, HostId hostId, String address, String dataDirectory) {
+
+        public Member at(String newAddress) {
+            return new Member(host, hostId, newAddress, dataDirectory);
+        }
+    }
 
     /** "e1, e2" */
     static String names(List<Member> members) {

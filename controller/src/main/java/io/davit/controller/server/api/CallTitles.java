@@ -33,6 +33,7 @@ final class CallTitles {
                     "run a Job from CronJob %s/%s".formatted(call.args().get("namespace"), name);
             case SET_ASIDE -> "stop the service and move its data to " + name;
             case MEMBER_ADD -> "add " + host + " to etcd as a learner";
+            case MEMBER_UPDATE -> "update the etcd peer URL of " + host;
             case MEMBER_PROMOTE -> "promote " + host + " to a voting etcd member";
             case MEMBER_REMOVE -> "remove etcd member " + host;
             case DOWNGRADE_ENABLE -> "enable the etcd downgrade to " + call.args().get("to");

@@ -94,6 +94,11 @@ final class StepTitles {
                     membership(change, "is joining", "is leaving");
             case ControllerWork.MarkEtcdChanged(var change) ->
                     membership(change, "has joined", "has left");
+            case ControllerWork.MarkEtcdMoved(var member) ->
+                    "record that etcd member "
+                            + member.host()
+                            + " has the address "
+                            + member.address();
             case ControllerWork.MarkFirstServerStarting it ->
                     "select " + it.host() + " as the first server";
             case ControllerWork.MarkFirstServerStarted _ ->

@@ -86,7 +86,8 @@ final class ClusterWiring {
                         base.restored().isPresent());
         lifecycle =
                 new ClusterLifecycle(
-                        new DesiredClusters(new SpecReader(stored.k3sKeys()), chosen, clusters),
+                        new DesiredClusters(
+                                new SpecReader(stored.k3sKeys()), chosen, clusters, agents),
                         clusters,
                         new Acceptance(base.changes(), base.records()),
                         execution.planner(),

@@ -162,7 +162,7 @@ public final class ClusterBench implements AutoCloseable {
         members = new StoredPoolMembers(changes, records);
         lifecycle =
                 new ClusterLifecycle(
-                        new DesiredClusters(reader, versions, clusters),
+                        new DesiredClusters(reader, versions, clusters, bench.fleet),
                         clusters,
                         new Acceptance(changes, records),
                         planner,

@@ -51,6 +51,27 @@ class ClusterConditionTest {
     }
 
     @Test
+    void aChangedAddressIsTheFirstFindingAndNamesTheNewAddress() {
+        var moved =
+                small.connectsFrom("w1", "198.18.0.25", "198.18.0.25")
+                        .failed("s1", Role.CONTROL_PLANE, "readyz", "503")
+                        .condition();
+
+        assertThat(moved.findings().getFirst().text()).contains("w1", "connects from 198.18.0.25");
+        assertThat(moved.findings().getFirst().remedy())
+                .startsWith("set the address of w1 to 198.18.0.25 in the spec");
+    }
+
+    @Test
+    void aTranslatedAddressIsNotOfferedForTheSpec() {
+        assertThat(small.connectsFrom("w1", "198.18.0.15", "198.18.0.125").condition().findings())
+                .extracting(Finding::remedy)
+                .singleElement()
+                .asString()
+                .contains("does not support hosts behind NAT");
+    }
+
+    @Test
     void withoutFindingsAClusterIsHealthy() {
         var condition = ha.condition();
         assertThat(condition.findings()).isEmpty();

@@ -8,6 +8,7 @@ import io.davit.controller.cluster.snapshot.Safekeeping;
 import io.davit.controller.fleet.health.EventLog;
 import io.davit.controller.fleet.health.HealthReports;
 import io.davit.controller.fleet.health.HostHealth;
+import io.davit.controller.model.observed.AddressMismatch;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.model.version.VersionConcern;
 import io.davit.controller.plan.step.Blocker;
@@ -46,6 +47,7 @@ class RemainingProblemsTest {
                         "w1",
                         new HostHealth.CertificateLife("worker", "k3s", NOW),
                         Duration.ofDays(1)),
+                new Finding.AddressChanged("w1", new AddressMismatch("moved", "set the address")),
                 new Finding.ClockOff("w1", Duration.ofSeconds(9)),
                 new Finding.NotAsApplied("w1", List.of("worker config")),
                 new Finding.OperationPaused("op", "paused", NOW),

@@ -85,7 +85,7 @@ public final class TestReadings {
                 id(host),
                 new ObservedHost(
                         id(host),
-                        "198.18.0.1",
+                        spec.cluster().host(host).orElseThrow().address(),
                         connected,
                         Optional.empty(),
                         Duration.ZERO,
@@ -106,6 +106,25 @@ public final class TestReadings {
                                 there.peerAddress(),
                                 true,
                                 fleet.hosts().getFirst().observation(),
+                                Duration.ZERO,
+                                Duration.ZERO,
+                                there.enrolment()));
+        return this;
+    }
+
+    /** The host has this address, and its agent connects from that one. */
+    public TestReadings connectsFrom(String host, String has, String from) {
+        var fleet = new SimulatedFleet(new SimulatedTimer(NOW));
+        fleet.add(new Random(1), has);
+        var observation = fleet.hosts().getFirst().observation();
+        seen.computeIfPresent(
+                id(host),
+                (id, there) ->
+                        new ObservedHost(
+                                id,
+                                from,
+                                true,
+                                observation,
                                 Duration.ZERO,
                                 Duration.ZERO,
                                 there.enrolment()));

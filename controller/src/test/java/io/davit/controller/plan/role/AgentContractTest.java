@@ -103,6 +103,7 @@ class AgentContractTest {
         }
         fromBringUpToTakeDown(Specs.SMALL.replaceAll("cni: .*\n.*", "cni: none"));
         hostsLeave();
+        anAddressChanges();
         membersOfEtcdChange();
         rolesMove();
         membersOfPoolsComeAndGo();
@@ -150,6 +151,14 @@ class AgentContractTest {
         return spec.replace("v1.34.1+k3s1", "v1.34.2+k3s1\n    agent: {debug: true}")
                         .replace("version: 3.6.14", "version: 3.6.15")
                 + REGISTRIES;
+    }
+
+    private void anAddressChanges() {
+        var bench = new Bench(Specs.ha(), 1);
+        settles(bench);
+        bench.fleet.changeAddress(bench.id("e1"), "198.18.0.41");
+        bench.accept(Specs.read(Specs.HA.replace("198.18.0.11", "198.18.0.41")));
+        settles(bench);
     }
 
     private void hostsLeave() {

@@ -4,6 +4,7 @@ import io.davit.agent.health.Etcd;
 import io.davit.agent.profile.Unit;
 import io.davit.agent.step.context.StepEnded;
 import io.davit.agent.system.HostSystem;
+import io.davit.agent.system.Network;
 import io.davit.common.QuorumGuard;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,10 +18,14 @@ public final class EtcdGuard {
 
     private static final Duration DEADLINE = Duration.ofSeconds(5);
 
+    private static final int CLIENT_PORT = 2379;
+
     private final Etcd etcd;
+    private final Network network;
 
     public EtcdGuard(HostSystem system) {
         this.etcd = new Etcd(system.files(), system.processes());
+        this.network = system.network();
     }
 
     /**
@@ -58,10 +63,31 @@ public final class EtcdGuard {
             if (etcd.isLearner(DEADLINE)) {
                 return new QuorumGuard.Allowed("the member is a learner and has no vote");
             }
+            if (listensOnLostAddress()) {
+                return new QuorumGuard.Allowed(
+                        "the member listens on an address that the host has lost");
+            }
             return etcd.servesHere(DEADLINE)
                     ? new QuorumGuard.Refused(
                             "the member list cannot be read (" + e.getMessage() + ")")
                     : new QuorumGuard.Allowed("the member is already down");
+        }
+    }
+
+    /** After an address change, etcd can be healthy on loopback although no client reaches it. */
+    private boolean listensOnLostAddress() {
+        try {
+            var own = network.addresses().stream().map(Network.Address::address).toList();
+            var clients =
+                    network.listeners().stream().filter(it -> it.port() == CLIENT_PORT).toList();
+            return !clients.isEmpty()
+                    && clients.stream()
+                            .noneMatch(it ->
+                                    it.loopback()
+                                            || it.address().isEmpty()
+                                            || own.contains(it.address()));
+        } catch (IOException e) {
+            return false;
         }
     }
 }

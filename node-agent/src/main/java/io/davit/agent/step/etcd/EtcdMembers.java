@@ -58,6 +58,7 @@ public final class EtcdMembers {
         return switch (task) {
             case ADD -> patiently("add the etcd member", () -> add(own));
             case PROMOTE -> promote(own);
+            case UPDATE -> patiently("update the peer URL of the etcd member", () -> update(own));
             case REMOVE -> patiently("remove the etcd member", () -> remove(own));
             case ENABLE_DOWNGRADE ->
                     patiently(
@@ -116,6 +117,18 @@ public final class EtcdMembers {
                     "%s is no longer an etcd member".formatted(String.join(", ", missing)),
                     "run `davit repair HOST` for the host with that address");
         }
+    }
+
+    /** The voters stay the same. etcd itself refuses the update without a quorum. */
+    private Optional<String> update(String own)
+            throws StepEnded, IOException, InterruptedException {
+        var member = find(etcd.members(own, ANSWER)).orElseThrow(this::isNoMember);
+        if (member.peerUrl().equals(peerUrl)) {
+            return Optional.empty();
+        }
+        etcdctl.json(own, ANSWER, "member", "update", member.id(), "--peer-urls=" + peerUrl);
+        return Optional.of(
+                "changed the peer URL from %s to %s".formatted(member.peerUrl(), peerUrl));
     }
 
     private Optional<String> promote(String own) throws StepEnded, InterruptedException {

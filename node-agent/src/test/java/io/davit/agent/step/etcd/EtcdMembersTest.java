@@ -44,7 +44,7 @@ final class EtcdMembersTest {
 
     private static final class Member {
         private final int id;
-        private final String peerUrl;
+        private String peerUrl;
         private String name;
         private boolean learner;
         private boolean serves = true;
@@ -126,6 +126,9 @@ final class EtcdMembersTest {
             case "downgrade enable" -> downgradeTo = words.get(2) + ".0";
             case "downgrade cancel" -> downgradeTo = "";
             case "member promote" -> member(words.get(2)).learner = false;
+            case "member update" ->
+                    member(words.get(2)).peerUrl =
+                            argv.getLast().substring("--peer-urls=".length());
             case "member remove" -> members.remove(member(words.get(2)));
             default -> leader = Integer.parseInt(words.get(1), 16);
         }
@@ -192,6 +195,17 @@ final class EtcdMembersTest {
                                 .getWhy())
                 .contains(SECOND + " is no longer an etcd member");
         assertThat(told).isEmpty();
+    }
+
+    @Test
+    void aMemberIsFoundByNameAndGetsItsNewPeerUrl() throws Exception {
+        var moved = is("https://198.18.0.99:2380", name(SECOND));
+        refusals = 1;
+
+        assertThat(does("member-update", SECOND, Map.of()).hasChanged()).isTrue();
+
+        assertThat(moved.peerUrl).isEqualTo(SECOND);
+        assertThat(does("member-update", SECOND, Map.of()).hasUnchanged()).isTrue();
     }
 
     @Test

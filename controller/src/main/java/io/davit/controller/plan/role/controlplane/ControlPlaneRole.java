@@ -344,10 +344,23 @@ public final class ControlPlaneRole implements CredentialedPlanner {
         joins(context, first);
     }
 
+    /** The API is already down if no etcd member is at the address that the servers know. */
+    private static boolean hasLostEtcd(PlanContext context) {
+        var members = context.record().etcd().members();
+        return !members.isEmpty()
+                && members.stream()
+                        .allMatch(member ->
+                                context.here(Role.ETCD).stream()
+                                        .anyMatch(host ->
+                                                host.id().equals(member.hostId())
+                                                        && !host.address()
+                                                                .equals(member.address())));
+    }
+
     private static void startOthers(PlanContext context, List<Server> servers, PlanBuilder draft) {
         var downtime =
                 new Downtime(
-                        servers.size() == 1,
+                        servers.size() == 1 && !hasLostEtcd(context),
                         "the Kubernetes API is unavailable while the only ready server restarts",
                         context.hosts(Role.CONTROL_PLANE).size() == 1
                                 ? "it is the only control-plane host"

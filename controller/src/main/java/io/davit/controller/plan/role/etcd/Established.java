@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  * Plans an etcd that has been up.
  *
  * <ol>
- *   <li>Members that do not run are started first.
+ *   <li>Members that do not run are started first, and so are those with a new address: {@link
+ *       MemberMoves}.
  *   <li>Those that are lost go, and new ones join: {@link MemberChanges}.
  *   <li>Then, while there are most of them, members restart that have to, one after another, each
  *       after the one before is healthy again, and who leads them last.
@@ -39,6 +40,7 @@ final class Established {
     private final PlanBuilder draft;
     private final Bootstrapped etcd;
     private final Membership membership;
+    private final MemberMoves moves;
 
     /** Somebody has a vote, as etcd says, and is noted as half in or half out. */
     private final Optional<Joining> unseen;
@@ -52,20 +54,24 @@ final class Established {
                         .filter(it -> !stored.members().contains(it))
                         .filter(it -> context.hasEtcdVote(it.hostId()))
                         .map(Joining::new);
-        this.etcd = unseen.map(it -> stored.begin(it).end(it)).orElse(stored);
+        this.moves = new MemberMoves(context, stored);
+        var moved = moves.result();
+        this.etcd = unseen.map(it -> moved.begin(it).end(it)).orElse(moved);
         this.membership = Membership.of(context, etcd);
     }
 
     void plan() {
         boolean changes = mayChange();
-        var staying = staying();
+        var works = staying();
+        var staying = works.stream().filter(it -> !moves.includes(it)).toList();
         var restarting =
                 staying.stream()
                         .filter(m -> m.service().change() == Change.RESTART)
                         .filter(m -> !m.service().restartsUnnoticed())
                         .sorted(Comparator.comparing(MemberWork::leads))
                         .toList();
-        var healthy = new ArrayList<String>();
+        var moved = moves.draft(draft, works);
+        var healthy = new ArrayList<>(moved);
         staying.stream()
                 .filter(m -> !restarting.contains(m))
                 .forEach(m -> serve(m, Downtime.NONE, List.of()).ifPresent(healthy::add));
@@ -87,7 +93,7 @@ final class Established {
             ready.addAll(reached());
             coming.forEach(member -> change.join(member, ready));
             healthy.addAll(change.last());
-            draft.reached(Milestone.MEMBERS_JOINED, coming.isEmpty() ? List.of() : change.last());
+            draft.reached(Milestone.MEMBERS_JOINED, coming.isEmpty() ? moved : change.last());
             members = new ArrayList<>(change.members());
         }
         healthy.addAll(downgrade.enable(healthy));

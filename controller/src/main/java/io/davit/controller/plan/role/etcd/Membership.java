@@ -42,7 +42,10 @@ record Membership(
         var onItsWayOut =
                 etcd.change()
                         .filter(it ->
-                                misses || it instanceof Leaving || !isWanted(context, it.member()))
+                                misses
+                                        || it instanceof Leaving
+                                        || !isWanted(context, it.member())
+                                        || MemberMoves.hasMoved(context, it.member()))
                         // its vote may be what lets etcd do without one that died meanwhile
                         .filter(it ->
                                 !(misses
