@@ -37,6 +37,8 @@ record Event(Kind kind, long seed) {
         ADDRESS_CHANGES(3),
         ETCD_DISK_LOST(1),
         DATA_DAMAGED(3),
+        NODE_DELETED(2),
+        VRRP_BLOCKED(1),
         MOST_MEMBERS_BURN(1),
         /** While one of the next steps is done. */
         CONTROLLER_DIES(6),

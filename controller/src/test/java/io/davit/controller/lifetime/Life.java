@@ -107,6 +107,12 @@ final class Life {
             case ADDRESS_CHANGES -> changeAddress(random);
             case FILE_CHANGED -> damage(random, false);
             case DATA_DAMAGED -> damageData(random);
+            case NODE_DELETED -> deleteNode(random);
+            case VRRP_BLOCKED -> {
+                world.fleet.dropVrrp(true);
+                settle(operator.file);
+                world.fleet.dropVrrp(false);
+            }
             case ETCD_DISK_LOST -> loseDisk(random);
             case CONTROLLER_DIES ->
                     world.controllerDiesAt(1 + random.nextInt(4 * SOON), random.nextBoolean());
@@ -295,6 +301,15 @@ final class Life {
             world.fleet.editAny(machine.get(), role.get().text(), random);
         }
         settle(operator.file);
+    }
+
+    /** Deletes a Node object, as {@code kubectl delete node} does. */
+    private void deleteNode(Random random) {
+        var nodes = world.fleet.nodes();
+        if (finished && !nodes.isEmpty()) {
+            world.fleet.deleteNode(nodes.get(random.nextInt(nodes.size())).name());
+            settle(operator.file);
+        }
     }
 
     /** Damages an etcd member's data or a K3s installation. */

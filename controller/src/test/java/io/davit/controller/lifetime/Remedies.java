@@ -77,11 +77,13 @@ final class Remedies {
                         "remove the role etcd from (?!this host)(.+) and apply, then add the role"
                                 + " again");
         var version = find(why, "(?:set|with) (k3s|etcd)\\.version: (v?\\d+\\.\\d+)");
-        var repair = find(why, "^(?!omit --replace).*`davit repair ([a-z0-9-]+)`");
+        var repair = find(why, "^(?!omit --replace).*`davit repair (?:life/)?([a-z0-9-]+)`");
         if (repair.isPresent()) {
             repairs.add(repair.get().group(1));
         } else if (why.cause().endsWith("its data is damaged")) {
             repairs.add(host); // as `davit why` advises for this log line
+        } else if (find(why, "allow VRRP").isPresent()) {
+            world.fleet.dropVrrp(false);
         } else if (find(why, "--allow-downtime").isPresent()) {
             wishes.allowDowntime = true;
         } else if (find(why, "davit hosts remove").isPresent() && isGone(host)) {
