@@ -32,6 +32,8 @@ class StepTitlesTest {
                     "member",
                     "node-page",
                     "node-states",
+                    "file-missing",
+                    "keepalived-log",
                     "packaged-charts",
                     "persistent-volumes",
                     "requested-apis",
@@ -54,7 +56,9 @@ class StepTitlesTest {
                 .map(line -> line.split(" ", -1))
                 .filter(words ->
                         words.length > 3 && words[1].equals("argument") && words[2].equals(call))
-                .collect(Collectors.toMap(words -> words[3], _ -> "x"));
+                .map(words -> words[3])
+                .distinct()
+                .collect(Collectors.toMap(name -> name, _ -> "x"));
     }
 
     @Test
