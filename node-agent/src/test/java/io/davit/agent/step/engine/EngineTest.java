@@ -441,7 +441,7 @@ final class EngineTest {
         // until the engine's own thread has come to know it, batches are accepted, or wait already
         while (System.nanoTime() < end
                 && !(answer instanceof BatchAnswer.Refused(_, String why, _)
-                        && !why.contains("wait already"))) {
+                        && !why.contains("already queued"))) {
             answer = harness.engine().submit(harness.batch("op-b", EngineHarness.prepare("etcd")));
         }
         assertThat(answer)
