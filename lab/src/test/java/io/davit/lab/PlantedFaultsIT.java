@@ -42,14 +42,6 @@ class PlantedFaultsIT {
 
     static List<Fault> faults() {
         return List.of(
-                stopped("e3", "etcd"),
-                stopped("s2", "k3s"),
-                stopped("w1", "k3s-agent"),
-                stopped("e1", "haproxy"),
-                stopped("e2", "keepalived"),
-                frozen("e3", "etcd"),
-                frozen("s3", "k3s"),
-                frozen("w2", "k3s-agent"),
                 broken(
                         "the etcd database is zeroed",
                         "e3",
@@ -123,7 +115,15 @@ class PlantedFaultsIT {
                                 + " --key /etc/etcd/pki/server.key"
                                 + " https://198.18.0.13:2379/v3/maintenance/alarm -d"
                                 + " \"{\\\"action\\\":1,\\\"alarm\\\":1,\\\"memberID\\\":1}\"",
-                        "reached its quota"));
+                        "reached its quota"),
+                stopped("e3", "etcd"),
+                stopped("s2", "k3s"),
+                stopped("w1", "k3s-agent"),
+                stopped("e1", "haproxy"),
+                stopped("e2", "keepalived"),
+                frozen("e3", "etcd"),
+                frozen("s3", "k3s"),
+                frozen("w2", "k3s-agent"));
     }
 
     private static Fault stopped(String host, String unit) {

@@ -80,8 +80,6 @@ final class Remedies {
         var repair = find(why, "^(?!omit --replace).*`davit repair (?:life/)?([a-z0-9-]+)`");
         if (repair.isPresent()) {
             repairs.add(repair.get().group(1));
-        } else if (why.cause().endsWith("its data is damaged")) {
-            repairs.add(host); // as `davit why` advises for this log line
         } else if (find(why, "allow VRRP").isPresent()) {
             world.fleet.dropVrrp(false);
         } else if (find(why, "--allow-downtime").isPresent()) {

@@ -460,6 +460,14 @@ final class SimulatedWorld {
                 ok ? "" : api.refuses(call) ? api.error : "connection refused",
                 switch (call.probe()) {
                     case "member" -> etcd.reading(host);
+                    case "log" ->
+                            new ProbeDetails.LogLines(
+                                    !host.role(role).damaged
+                                            ? List.of()
+                                            : List.of(
+                                                    role.equals("etcd")
+                                                            ? "panic: failed to open database"
+                                                            : "containerd exited"));
                     case "virtual-ip" -> virtualIp(host);
                     case "node-states", "node-page" -> api.nodes(nodes.all(), call);
                     case "local-data" ->

@@ -9,7 +9,6 @@ import io.davit.controller.cluster.snapshot.SnapshotSource;
 import io.davit.controller.engine.observe.LivePlanner;
 import io.davit.controller.engine.operation.Envelope;
 import io.davit.controller.engine.operation.OperationRecord;
-import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.engine.ports.HealthCheck;
 import io.davit.controller.engine.preflight.Preflight;
 import io.davit.controller.engine.run.Operations;
@@ -25,6 +24,7 @@ import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.Intent;
 import io.davit.controller.plan.step.LeastVersions;
 import io.davit.controller.plan.step.Plan;
+import io.davit.controller.plan.step.Trait;
 import io.davit.controller.security.access.AccessLevel;
 import io.davit.controller.security.audit.Actor;
 import java.time.Clock;
@@ -125,6 +125,7 @@ public final class ClusterLifecycle {
                         ? new NothingToDo(plan, desired.spec().cluster())
                         : new Refused(problems);
             }
+            refuseToWaitInVain(desired, approval, plan);
             if (!request.confirms(plan)) {
                 return new AsksFirst(plan);
             }
@@ -179,10 +180,21 @@ public final class ClusterLifecycle {
 
     private List<Blocker> healthProblems(DesiredCluster desired, Approval approval)
             throws InterruptedException {
-        return approval.intent().endsHealthy()
-                ? health.problems(
-                        new AcceptedCluster(desired.spec(), desired.bindings(), desired.record()))
-                : List.of();
+        return approval.intent().endsHealthy() ? health.problems(desired.accepted()) : List.of();
+    }
+
+    /** A plan that only waits for a damaged service would fail minutes later, at its deadline. */
+    private void refuseToWaitInVain(DesiredCluster desired, Approval approval, Plan plan)
+            throws AnsweredException, InterruptedException {
+        if (approval.intent().endsHealthy()
+                && desired.changes().isEmpty()
+                && desired.seen().isPresent()
+                && plan.steps().stream().allMatch(it -> it.work().has(Trait.READ_ONLY))) {
+            var damage = health.damage(desired.accepted());
+            if (!damage.isEmpty()) {
+                throw new AnsweredException(new Refused(damage));
+            }
+        }
     }
 
     private RequestContext context(Actor actor) {

@@ -16,9 +16,9 @@ public final class KnownCauses {
     private final List<Entry> entries;
 
     /** What is behind a text. */
-    public record Cause(String cause, String remedy) {}
+    public record Cause(String cause, String remedy, boolean symptom) {}
 
-    private record Entry(Pattern when, Cause cause, boolean symptom) {}
+    private record Entry(Pattern when, Cause cause) {}
 
     private KnownCauses(List<Entry> entries) {
         this.entries = List.copyOf(entries);
@@ -44,8 +44,10 @@ public final class KnownCauses {
             entries.add(
                     new Entry(
                             Pattern.compile(value(lines, 0, "when"), Pattern.CASE_INSENSITIVE),
-                            new Cause(value(lines, 1, "cause"), value(lines, 2, "remedy")),
-                            symptoms));
+                            new Cause(
+                                    value(lines, 1, "cause"),
+                                    value(lines, 2, "remedy"),
+                                    symptoms)));
         }
         return new KnownCauses(entries);
     }
@@ -72,7 +74,7 @@ public final class KnownCauses {
         return Stream.concat(Stream.of(error), logLines.reversed().stream())
                 .flatMap(text ->
                         entries.stream().filter(it -> it.when().matcher(text).find()).limit(1))
-                .min(Comparator.comparing(Entry::symptom))
-                .map(Entry::cause);
+                .map(Entry::cause)
+                .min(Comparator.comparing(Cause::symptom));
     }
 }

@@ -30,10 +30,30 @@ public final class RemainingProblems implements HealthCheck {
     }
 
     @Override
-    public List<Blocker> problems(AcceptedCluster cluster) throws InterruptedException {
+    public List<Blocker> damage(AcceptedCluster cluster) throws InterruptedException {
+        var readings = read(cluster);
+        var damage = new ArrayList<Blocker>();
+        for (Finding finding : Findings.of(readings).stream().limit(MAX_LISTED).toList()) {
+            if (finding instanceof RoleNotOk role) {
+                var log = ServiceLog.read(agents, readings, role);
+                if (causes.of(role.said(), log)
+                        .filter(it -> !it.symptom() && it.remedy().startsWith(REPAIR))
+                        .isPresent()) {
+                    damage.add(blocker(cluster.record().cluster(), role, log));
+                }
+            }
+        }
+        return damage;
+    }
+
+    private ClusterReadings read(AcceptedCluster cluster) throws InterruptedException {
         var roles = new RoleProbes(agents).read(cluster);
-        var readings =
-                ClusterReadings.ofHosts(cluster, agents.hosts(), reports, roles, clock.instant());
+        return ClusterReadings.ofHosts(cluster, agents.hosts(), reports, roles, clock.instant());
+    }
+
+    @Override
+    public List<Blocker> problems(AcceptedCluster cluster) throws InterruptedException {
+        var readings = read(cluster);
         String name = cluster.record().cluster();
         var findings = Findings.of(readings).stream().filter(Finding::degrades).toList();
         var problems = new ArrayList<Blocker>();

@@ -14,4 +14,12 @@ public interface HealthCheck {
 
     /** Returns each problem that degrades the cluster, with a remedy other than another apply. */
     List<Blocker> problems(AcceptedCluster cluster) throws InterruptedException;
+
+    /**
+     * Returns the problems whose known cause only {@code davit repair} fixes, so waiting is
+     * useless.
+     */
+    default List<Blocker> damage(AcceptedCluster cluster) throws InterruptedException {
+        return List.of();
+    }
 }

@@ -171,7 +171,7 @@ public final class Executor implements Workflow {
             var steps = feed.steps();
             var causes = causes(steps, StepState.FAILED, StepState.BLOCKED);
             if (!causes.isEmpty()) {
-                return end(feed, OperationState.FAILED, causes);
+                return end(feed, OperationState.FAILED, withRepairs(causes, feed, cluster));
             }
             var closed = ClosedWindow.pause(feed.operation(), steps);
             if (closed.isPresent() && !cancellation.asked()) {
@@ -191,6 +191,30 @@ public final class Executor implements Workflow {
                 services.timer().sleep(BACKOFF.delay(stalled + 1));
             }
         }
+    }
+
+    /** Names the repair for a step that failed on a damaged host, since another apply fails too. */
+    private List<Blocker> withRepairs(
+            List<Blocker> causes, OperationFeed feed, AcceptedCluster cluster)
+            throws InterruptedException {
+        if (!feed.operation().approval().intent().endsHealthy()) {
+            return causes;
+        }
+        var damage = health.damage(cluster);
+        return causes.stream()
+                .map(cause ->
+                        damage.stream()
+                                .filter(it ->
+                                        it.host().equals(cause.host())
+                                                && it.role().equals(cause.role()))
+                                .findFirst()
+                                .map(it ->
+                                        Blocker.of(
+                                                        cause.cause(),
+                                                        it.remedy() + ", then apply again")
+                                                .at(cause.host(), cause.role(), cause.step()))
+                                .orElse(cause))
+                .toList();
     }
 
     /** Returns the problems that remain when the timeout ends. */

@@ -73,6 +73,21 @@ class ApplyHealthTest {
     }
 
     @Test
+    void damagedDataIsNamedInsteadOfAnotherApply() throws Exception {
+        bench.fleet()
+                .damage(bench.clusters.load("small").bindings().host("e2").orElseThrow(), "etcd");
+
+        var answer = apply(Specs.SMALL);
+
+        var causes = answer instanceof Refused(var why) ? why : ended(answer).causes();
+        assertThat(causes)
+                .map(Blocker::remedy)
+                .singleElement()
+                .asString()
+                .startsWith("run `davit repair small/e2`");
+    }
+
+    @Test
     void aChangeThatLeavesTheClusterDegradedIsIncomplete() throws Exception {
         bench.fleet().deleteNode("w1");
 
