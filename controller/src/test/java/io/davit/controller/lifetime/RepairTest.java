@@ -11,10 +11,13 @@ import io.davit.controller.cluster.change.ClusterLifecycle.Started;
 import io.davit.controller.cluster.change.RepairHost;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.operation.OperationState;
+import io.davit.controller.model.observed.RoleInventory.Obstacle;
 import io.davit.controller.model.spec.Role;
+import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.Plan;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -296,5 +299,73 @@ class RepairTest {
             cluster.isWhole();
         }
         assertThat(repairs).isGreaterThan(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"h13, etcd", "h13, control-plane", "h14, worker"})
+    void aPowerLossOfTheHostAtAnyStepRebuildsTheRoleOnce(String host, String role)
+            throws Exception {
+        var cluster = highlyAvailable();
+        var world = cluster.world;
+        HostId machine = cluster.id(host);
+        world.fleet.damage(machine, role);
+        int steps = cluster.plan(host).steps().size();
+        for (int step = 1; step <= steps; step++) {
+            world.fleet.damage(machine, role);
+            world.later(
+                    step,
+                    _ -> {
+                        world.after(Duration.ofSeconds(20), () -> world.comesBack(machine));
+                        world.goesOff(machine);
+                    });
+            var ended = cluster.run(host);
+            world.forgetTraps();
+            world.pass(Duration.ofMinutes(1));
+
+            if (ended.state() != OperationState.DONE) {
+                // Unlike a real agent, the simulated one does not wait for a learner that is down.
+                assertThat(ended.causes())
+                        .extracting(Blocker::step)
+                        .containsExactly(host + "/etcd/member-promote");
+                cluster.operator.reach(cluster.file, new Wishes());
+            }
+            assertThat(cluster.setAside(host, role)).hasSize(step);
+            cluster.isWhole();
+        }
+    }
+
+    @Test
+    void missingK3sDataBlocksAnApplyButNotARepair() throws Exception {
+        var cluster = highlyAvailable();
+        cluster.world.fleet.damage(cluster.id("h14"), "worker");
+        cluster.world.fleet.add(
+                cluster.id("h14"),
+                "worker",
+                new Obstacle(
+                        Obstacle.Kind.DATA_MISSING,
+                        "/var/lib/rancher/k3s/agent",
+                        "the K3s data is missing",
+                        "mount the disk"));
+
+        assertThat(
+                        cluster.world
+                                .ask(new Wishes().apply(cluster.file.text(cluster.world::address)))
+                                .toString())
+                .contains("davit repair h14");
+        assertThat(cluster.run("h14").state()).isEqualTo(OperationState.DONE);
+    }
+
+    @Test
+    void aRepairKeepsTheInstalledVersionsAfterACancelledUpgrade() throws Exception {
+        var cluster = highlyAvailable();
+        var newer = cluster.file.withVersions(cluster.file.k3s() + 1, cluster.file.etcd());
+        cluster.world.later(1, _ -> cluster.world.cancel());
+        assertThat(cluster.operator.reach(newer, new Wishes()))
+                .as("the upgrade finished")
+                .isFalse();
+        cluster.world.fleet.damage(cluster.id("h14"), "worker");
+
+        assertThat(cluster.run("h14").state()).isEqualTo(OperationState.DONE);
+        Truth.check(cluster.world, cluster.file);
     }
 }
