@@ -37,7 +37,7 @@ class RepairIT {
                 - {name: n1, address: 198.18.0.11, roles: [etcd, control-plane, load-balancer]}
                 - {name: n2, address: 198.18.0.12, roles: [etcd, control-plane, load-balancer]}
                 - {name: n3, address: 198.18.0.13, roles: [etcd]}
-                - {name: w1, address: 198.18.0.14, roles: [worker], labels: {node-role.kubernetes.io/db: "true"}}
+                - {name: w1, address: 198.18.0.14, roles: [worker], labels: {disk: ssd}}
             """;
 
     private static final String K3S = "/var/lib/rancher/k3s";
@@ -202,7 +202,7 @@ class RepairIT {
 
         repair("w1");
 
-        assertThat(cluster.ready("node-role.kubernetes.io/db")).containsExactly("w1");
+        assertThat(cluster.ready("disk=ssd")).containsExactly("w1");
     }
 
     /** The fault of https://github.com/k3s-io/k3s/issues/663, with the whole state lost. */
