@@ -62,7 +62,10 @@ class RepairIT {
     void createCluster() throws IOException {
         cluster = ExampleCluster.registered("it-repair", CLUSTER);
         spec = cluster.spec();
-        String yaml = Files.readString(spec);
+        // The lab cannot run these Pods, and `davit status` would report them.
+        String disabled =
+                "    server: {disable: [coredns, local-storage, metrics-server, traefik]}\n";
+        String yaml = Files.readString(spec).replaceFirst("(?m)^  etcd:$", disabled + "  etcd:");
         Files.writeString(spec, yaml.substring(0, yaml.indexOf("  hosts:")) + HOSTS);
         cluster.apply(spec).ok();
         cluster.podsMayRun("w1");
@@ -100,6 +103,7 @@ class RepairIT {
         var before = servicesExcept(host);
         String output = cluster.davit("repair", host, "--yes").ok();
         System.out.println(output);
+        assertThat(output).contains("repaired " + host + " in cluster ha");
         await().atMost(TIMEOUT)
                 .pollInterval(Duration.ofSeconds(3))
                 .untilAsserted(() -> cluster.davit("status", "ha").ok());

@@ -81,6 +81,9 @@ public final class ResultText {
             return "rebooted %s in cluster %s."
                     .formatted(Words.names(done.getRebootsList()), done.getCluster());
         }
+        if (!done.getRepairs().isEmpty()) {
+            return "repaired %s in cluster %s.".formatted(done.getRepairs(), done.getCluster());
+        }
         if (!done.getSnapshot().isEmpty()) {
             return "snapshot %s of cluster %s is stored on the controller."
                     .formatted(done.getSnapshot(), done.getCluster());

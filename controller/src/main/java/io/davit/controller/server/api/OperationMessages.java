@@ -43,6 +43,7 @@ public final class OperationMessages {
                 .approval()
                 .as(Intent.DefragmentEtcd.class)
                 .ifPresent(it -> message.addAllDefragments(it.defragmentations().keySet()));
+        operation.approval().as(Intent.Repair.class).ifPresent(it -> message.setRepairs(it.host()));
         operation.endedAt().ifPresent(ended -> message.setEndedAt(Answers.timestamp(ended)));
         steps.forEach(step -> message.addSteps(step(step)));
         operation.causes().forEach(cause -> message.addCauses(PlanMessages.blocker(cause)));
