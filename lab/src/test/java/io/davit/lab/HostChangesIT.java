@@ -261,7 +261,10 @@ class HostChangesIT {
                 .ok();
 
         awaitHealthy(cluster);
-        assertThat(cluster.apply(spec).ok()).contains("Nothing to do");
+        // A real K3s may still be starting, and an apply then waits for it.
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(cluster.apply(spec).ok()).contains("Nothing to do"));
         if (ExampleCluster.REAL_K3S) {
             eventually()
                     .untilAsserted(() ->
