@@ -23,6 +23,7 @@ import io.davit.controller.plan.role.controlplane.ControlPlaneRole;
 import io.davit.controller.plan.role.etcd.EtcdRole;
 import io.davit.controller.plan.role.loadbalancer.LoadBalancerRole;
 import io.davit.controller.plan.role.reboot.Reboots;
+import io.davit.controller.plan.role.repair.HostRepair;
 import io.davit.controller.plan.role.worker.WorkerRole;
 import io.davit.controller.plan.step.AgentWork;
 import io.davit.controller.plan.step.Approval;
@@ -107,7 +108,8 @@ public final class Bench {
                         new LoadBalancerRole(),
                         new ControlPlaneRole(keys),
                         new WorkerRole(keys),
-                        new Reboots()));
+                        new Reboots(),
+                        HostRepair::plan));
     }
 
     /** What is published of a spec's versions, and of those that it goes on to. */

@@ -8,8 +8,6 @@ import io.davit.controller.plan.context.RunningVersions;
 import io.davit.controller.plan.host.OlderAgents;
 import io.davit.controller.plan.membership.Binder;
 import io.davit.controller.plan.membership.TakeDown;
-import io.davit.controller.plan.repair.HostRepair;
-import io.davit.controller.plan.role.etcd.Defragmentation;
 import io.davit.controller.plan.rotation.CertificateRenewal;
 import io.davit.controller.plan.snapshot.SnapshotRestore;
 import io.davit.controller.plan.snapshot.SnapshotStep;
@@ -45,10 +43,10 @@ public final class Planner {
             case Intent.ChangeWorkers _ -> phases(input, plan).planWorkers();
             case Intent.RenewCertificates _ -> CertificateRenewal.plan(fullApply(input), plan);
             case Intent.Snapshot snapshot -> SnapshotStep.plan(input, snapshot, plan);
-            case Intent.DefragmentEtcd wanted -> Defragmentation.plan(input, wanted, plan);
+            case Intent.DefragmentEtcd wanted -> roles.etcd().defragment(input, wanted, plan);
             case Intent.Restore snapshot -> restore(input, snapshot, plan);
             case Intent.Reboot _ -> roles.reboots().plan(bind(input), plan);
-            case Intent.Repair repair -> new HostRepair(roles, bind(input), repair, plan).plan();
+            case Intent.Repair repair -> roles.repairs().plan(roles, bind(input), repair, plan);
             case Intent.TakeDown(var data) ->
                     TakeDown.plan(Binder.leaveAll(input, plan), data, plan);
             case Intent.UpgradeAgents _ ->

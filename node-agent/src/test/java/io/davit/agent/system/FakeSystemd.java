@@ -67,6 +67,11 @@ public final class FakeSystemd implements Systemd {
         restartByHand(name, Instant.now());
     }
 
+    /** The service has exited, and systemd waits before its next attempt. */
+    public synchronized void crashLoop(String name) {
+        state(name).active = "activating";
+    }
+
     /** A person restarted it, at a moment that is to be before or after a file's change. */
     public synchronized void restartByHand(String name, Instant at) {
         State state = state(name);

@@ -9,10 +9,12 @@ import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.fleet.health.HealthReports;
 import io.davit.controller.fleet.session.Agents;
 import io.davit.controller.model.observed.ObservedHost;
+import io.davit.controller.plan.step.Drift;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -22,7 +24,7 @@ public final class ClusterObserver {
     private final AcceptedClusters clusters;
     private final Agents agents;
     private final HealthReports reports;
-    private final DriftWatch drifts;
+    private final Function<String, Optional<Drift>> drifts;
     private final VersionConcerns versions;
     private final Function<String, Safekeeping.Problems> snapshots;
     private final Function<String, List<StepRecord>> steps;
@@ -35,7 +37,7 @@ public final class ClusterObserver {
             AcceptedClusters clusters,
             Agents agents,
             HealthReports reports,
-            DriftWatch drifts,
+            Function<String, Optional<Drift>> drifts,
             VersionConcerns versions,
             Function<String, Safekeeping.Problems> snapshots,
             Function<String, List<StepRecord>> steps,
@@ -82,7 +84,7 @@ public final class ClusterObserver {
                 hosts.health(),
                 hosts.virtualIpHolders(),
                 hosts.endpoint(),
-                drifts.of(spec.name()),
+                drifts.apply(spec.name()),
                 running,
                 running.map(steps).map(Progress::of).orElse(""),
                 clusters.paused(spec.name()),

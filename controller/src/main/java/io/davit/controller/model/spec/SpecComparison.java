@@ -90,7 +90,7 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
                     "address",
                     "%s would change from %s to %s, but the host's machine is offline, does not connect from the new address, or does not have it"
                             .formatted(path, old, now),
-                    "change the address on the host first, and wait until `davit hosts` shows it; or keep %s; if another machine replaces this one, apply with --replace %s"
+                    "keep %s, or change the address on the host first and wait until `davit hosts` shows it; if another machine replaces this one, apply with --replace %s"
                             .formatted(old, path.substring("hosts[".length(), path.indexOf(']'))));
             return;
         }

@@ -15,7 +15,13 @@ public record Roles(
         LoadBalancerPlanner loadBalancers,
         CredentialedPlanner controlPlane,
         RolePlanner workers,
-        RolePlanner reboots) {
+        RolePlanner reboots,
+        RepairPlanner repairs) {
+
+    /** Plans {@code davit repair}, which may involve every role of a host. */
+    public interface RepairPlanner {
+        void plan(Roles roles, PlanContext cluster, Intent.Repair repair, PlanBuilder plan);
+    }
 
     /** A role whose hosts know {@link ServerCredentials}. */
     public interface CredentialedPlanner extends RolePlanner {
@@ -66,6 +72,9 @@ public record Roles(
          * up; once nobody asks them any more.
          */
         void leave(PlanContext context, PlanBuilder draft);
+
+        /** Plans the compaction and defragmentation of the members' databases. */
+        void defragment(PlanInput input, Intent.DefragmentEtcd wanted, PlanBuilder plan);
     }
 
     /** What load balancers do beside: they know the servers that leave. */

@@ -16,6 +16,7 @@ import io.davit.controller.cluster.change.DesiredClusters;
 import io.davit.controller.cluster.change.OperationIds;
 import io.davit.controller.cluster.reconcile.CertificateReconciler;
 import io.davit.controller.cluster.reconcile.DefragReconciler;
+import io.davit.controller.cluster.reconcile.DriftWatch;
 import io.davit.controller.cluster.reconcile.PoolJoinReconciler;
 import io.davit.controller.cluster.reconcile.ReconcileContext;
 import io.davit.controller.cluster.reconcile.Reconcilers;
@@ -28,7 +29,6 @@ import io.davit.controller.cluster.reconcile.WindowReconciler;
 import io.davit.controller.cluster.reconcile.WorkQueue;
 import io.davit.controller.cluster.snapshot.SnapshotSource;
 import io.davit.controller.cluster.status.ClusterObserver;
-import io.davit.controller.cluster.status.DriftWatch;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.preflight.Preflight;
 import io.davit.controller.model.spec.SpecReader;
@@ -108,7 +108,7 @@ final class ClusterWiring {
                         clusters,
                         agents,
                         agents.health(),
-                        drifts,
+                        drifts::of,
                         versions,
                         upkeep::problems,
                         execution.operations()::steps,

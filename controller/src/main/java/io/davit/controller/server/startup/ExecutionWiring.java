@@ -16,6 +16,7 @@ import io.davit.controller.plan.role.controlplane.ControlPlaneRole;
 import io.davit.controller.plan.role.etcd.EtcdRole;
 import io.davit.controller.plan.role.loadbalancer.LoadBalancerRole;
 import io.davit.controller.plan.role.reboot.Reboots;
+import io.davit.controller.plan.role.repair.HostRepair;
 import io.davit.controller.plan.role.worker.WorkerRole;
 import io.davit.controller.server.metrics.TimedOperationStore;
 
@@ -75,6 +76,7 @@ record ExecutionWiring(
                 new LoadBalancerRole(),
                 new ControlPlaneRole(keys),
                 new WorkerRole(keys),
-                new Reboots());
+                new Reboots(),
+                HostRepair::plan);
     }
 }

@@ -1,7 +1,7 @@
 package io.davit.controller.server.startup;
 
 import io.davit.controller.artifact.releases.VersionConcerns;
-import io.davit.controller.cluster.status.DriftWatch;
+import io.davit.controller.cluster.reconcile.DriftWatch;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.model.version.VersionConcern;

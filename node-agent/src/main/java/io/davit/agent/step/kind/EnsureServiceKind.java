@@ -119,7 +119,7 @@ final class EnsureServiceKind implements StepKind {
         } else {
             List<String> because = restartBecause(ensure, profile, unit, inputs, status, host);
             needPlanned(because, ensure, unit);
-            restart = !onlyReloads(unit, because);
+            restart = restarts(unit, because, status);
             if (!because.isEmpty()) {
                 differences.add(
                         "%s %s (%s changed)"
@@ -277,8 +277,10 @@ final class EnsureServiceKind implements StepKind {
         return then;
     }
 
-    private static boolean onlyReloads(Unit unit, List<String> because) {
-        return unit.reloaded().containsAll(because);
+    /** systemd cannot reload a service that is starting or waiting for its next restart. */
+    private static boolean restarts(Unit unit, List<String> because, UnitStatus status) {
+        return !unit.reloaded().containsAll(because)
+                || (!because.isEmpty() && status.activeState().equals("activating"));
     }
 
     private static void needPlanned(List<String> because, EnsureService ensure, Unit unit)
@@ -313,7 +315,7 @@ final class EnsureServiceKind implements StepKind {
                 before.up()
                         ? restartBecause(ensure, profile, unit, inputs, before, work.host())
                         : List.of();
-        boolean restart = !onlyReloads(unit, because);
+        boolean restart = restarts(unit, because, before);
         if (!before.up() || restart) {
             DataBeforeStart.ensure(unit, text, work);
         }

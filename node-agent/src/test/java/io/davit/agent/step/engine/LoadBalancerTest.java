@@ -199,6 +199,16 @@ final class LoadBalancerTest {
     }
 
     @Test
+    void aCrashLoopingServiceIsRestartedBecauseItCannotReload() throws Exception {
+        bringUp();
+        harness.host.systemd().crashLoop("haproxy");
+        harness.one(writeConfig(config(200), Digests.sha256Hex(config(100))));
+
+        assertThat(harness.one(service("load-balancer.haproxy-config")).getChanged().getWhat())
+                .isEqualTo("restarted haproxy");
+    }
+
+    @Test
     void aReloadBeginsWithServersThatNobodyHasSeenUpAsDown() throws Exception {
         bringUp();
         String servers =

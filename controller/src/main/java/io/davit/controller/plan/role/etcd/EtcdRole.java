@@ -3,6 +3,7 @@ package io.davit.controller.plan.role.etcd;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanContext;
+import io.davit.controller.plan.context.PlanInput;
 import io.davit.controller.plan.context.Roles.EtcdPlanner;
 import io.davit.controller.plan.host.HostWork;
 import io.davit.controller.plan.membership.Removals;
@@ -48,6 +49,11 @@ public final class EtcdRole implements EtcdPlanner {
                 .filter(host -> isLeft(context, draft, host))
                 .forEach(host ->
                         Removals.removeRole(draft, host, Role.ETCD, context.approval(), List.of()));
+    }
+
+    @Override
+    public void defragment(PlanInput input, Intent.DefragmentEtcd wanted, PlanBuilder plan) {
+        Defragmentation.plan(input, wanted, plan);
     }
 
     /** The host stays, and has what it had as a member. */

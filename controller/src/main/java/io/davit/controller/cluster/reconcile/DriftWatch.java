@@ -1,7 +1,5 @@
-package io.davit.controller.cluster.status;
+package io.davit.controller.cluster.reconcile;
 
-import io.davit.controller.cluster.reconcile.ClusterReconciler;
-import io.davit.controller.cluster.reconcile.ReconcileContext;
 import io.davit.controller.engine.observe.LivePlanner;
 import io.davit.controller.engine.operation.OperationRecord;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;

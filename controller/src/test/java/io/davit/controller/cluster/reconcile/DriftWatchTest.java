@@ -1,4 +1,4 @@
-package io.davit.controller.cluster.status;
+package io.davit.controller.cluster.reconcile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

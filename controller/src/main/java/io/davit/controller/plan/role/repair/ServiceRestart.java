@@ -1,4 +1,4 @@
-package io.davit.controller.plan.repair;
+package io.davit.controller.plan.role.repair;
 
 import io.davit.controller.model.observed.RoleInventory.UnitState;
 import io.davit.controller.model.spec.Role;

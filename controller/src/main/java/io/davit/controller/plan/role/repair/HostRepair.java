@@ -1,4 +1,4 @@
-package io.davit.controller.plan.repair;
+package io.davit.controller.plan.role.repair;
 
 import io.davit.controller.model.observed.RoleInventory.Obstacle;
 import io.davit.controller.model.spec.Role;
@@ -31,14 +31,19 @@ public final class HostRepair {
     private final Intent.Repair repair;
     private final PlanBuilder draft;
 
-    public HostRepair(Roles roles, PlanContext context, Intent.Repair repair, PlanBuilder draft) {
+    private HostRepair(Roles roles, PlanContext context, Intent.Repair repair, PlanBuilder draft) {
         this.roles = roles;
         this.context = context;
         this.repair = repair;
         this.draft = draft;
     }
 
-    public void plan() {
+    public static void plan(
+            Roles roles, PlanContext cluster, Intent.Repair repair, PlanBuilder plan) {
+        new HostRepair(roles, cluster, repair, plan).plan();
+    }
+
+    private void plan() {
         var host =
                 Optional.ofNullable(context.hosts().get(repair.host()))
                         .filter(it -> it.id().equals(repair.hostId()));
