@@ -179,7 +179,7 @@ class PlantedFaultsIT {
         String remedy = remedy(fault);
         var command = COMMAND.matcher(remedy);
         assertThat(command.find()).as(remedy).isTrue();
-        if (!command.group(1).startsWith("apply")) {
+        if (command.group(1).startsWith("repair")) {
             var apply = cluster.apply(spec, "--timeout", "3m");
             assertThat(apply.exitCode()).as(apply.toString()).isEqualTo(3);
             assertThat(apply.out()).contains("davit " + command.group(1).replace(" HOST", ""));

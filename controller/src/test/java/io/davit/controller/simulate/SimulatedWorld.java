@@ -457,7 +457,7 @@ final class SimulatedWorld {
                 role,
                 call.probe(),
                 ok,
-                ok ? "" : api.refuses(call) ? api.error : "connection refused",
+                ok ? "" : api.refuses(call) ? api.error : error(host, call),
                 switch (call.probe()) {
                     case "member" -> etcd.reading(host);
                     case "log" ->
@@ -478,6 +478,15 @@ final class SimulatedWorld {
                                     host.unit(role, "k3s").map(it -> it.program).orElse(""));
                     default -> api.details(call);
                 });
+    }
+
+    private String error(SimulatedHost host, ProbeCall call) {
+        String node = call.args().getOrDefault("name", "");
+        boolean missing =
+                call.probe().equals("node-ready")
+                        && serverAnswers(host)
+                        && nodes.find(node).isEmpty();
+        return missing ? "GET /api/v1/nodes/" + node + " answered 404" : "connection refused";
     }
 
     /** The first that runs has it; where they do not hear each other, each of them. */

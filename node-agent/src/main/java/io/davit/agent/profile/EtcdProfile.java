@@ -159,9 +159,7 @@ final class EtcdProfile {
                                                         "joined",
                                                         Pattern.compile("true|false"),
                                                         false)),
-                                        // its own certificates etcd reads anew at each handshake,
-                                        // those
-                                        // that it trusts at its start
+                                        // etcd reads the trusted CAs only at its start.
                                         List.of(
                                                 "etcd",
                                                 RestartInputs.ETCD_CONFIG,

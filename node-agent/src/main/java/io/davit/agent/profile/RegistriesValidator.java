@@ -29,13 +29,20 @@ final class RegistriesValidator implements Validator {
                     Pattern.compile("      (ca|cert|key)_file: \"/[A-Za-z0-9._/-]+\""),
                     Pattern.compile("      insecure_skip_verify: (true|false)"));
 
-    /** Also matches a file that someone edited by hand, in block or flow style. */
-    private static final Pattern CREDENTIALS =
-            Pattern.compile("(?m)^[^\"\\n]*\\b(auth|password)\\s*:");
+    private static final Pattern CREDENTIAL = Pattern.compile("auth|password|token");
 
+    /** A line that Davit did not write may have credentials in any YAML style. */
     @Override
     public boolean findsSecret(byte[] content) {
-        return CREDENTIALS.matcher(new String(content, StandardCharsets.UTF_8)).find();
+        return new String(content, StandardCharsets.UTF_8)
+                .lines()
+                .anyMatch(line ->
+                        line.equals("    auth:")
+                                || (CREDENTIAL.matcher(line).find() && !isKnown(line)));
+    }
+
+    private static boolean isKnown(String line) {
+        return LINES.stream().anyMatch(it -> it.matcher(line).matches());
     }
 
     @Override
@@ -47,7 +54,7 @@ final class RegistriesValidator implements Validator {
         int number = 0;
         for (String line : text.split("\n", -1)) {
             number++;
-            if (!line.isEmpty() && LINES.stream().noneMatch(p -> p.matcher(line).matches())) {
+            if (!line.isEmpty() && !isKnown(line)) {
                 throw new IllegalArgumentException(
                         "line %d, \"%s\": expected mirrors or configs, then a registry, then endpoint, rewrite or tls"
                                 .formatted(

@@ -47,6 +47,7 @@ class RegistriesValidatorTest {
         validate(text);
         assertThat(isSecret(text)).isTrue();
         assertThat(isSecret("configs: {r: {auth: {password: x}}}")).as("edited by hand").isTrue();
+        assertThat(isSecret("{\"configs\": {\"r\": {\"auth\": {\"password\": \"x\"}}}}")).isTrue();
         assertThat(isSecret(GOOD + "      \"auth:\": \"password:\"\n")).isFalse();
     }
 

@@ -14,6 +14,7 @@ import io.davit.controller.engine.operation.OperationState;
 import io.davit.controller.engine.ports.ClusterStore.AcceptedCluster;
 import io.davit.controller.engine.ports.HealthCheck;
 import io.davit.controller.engine.ports.Timer.Moment;
+import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.step.Blocker;
 import io.davit.controller.plan.step.Drift;
 import io.davit.controller.plan.step.Intent;
@@ -21,8 +22,8 @@ import io.davit.controller.security.audit.Actor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +51,9 @@ public final class SelfHealingReconciler implements ClusterReconciler {
     private Optional<Moment> lastAttempt = Optional.empty();
     private int attempts;
 
+    /** An unfinished change after which the cluster was seen healthy and without drift. */
+    private String settledOperation = "";
+
     public SelfHealingReconciler(
             ReconcileContext context, HealthCheck health, Function<String, Optional<Drift>> drift) {
         this.context = context;
@@ -62,41 +66,57 @@ public final class SelfHealingReconciler implements ClusterReconciler {
         String name = cluster.record().cluster();
         if (!cluster.spec().cluster().selfHealing()
                 || context.isBusy(name)
-                || waitsForOperator(name)) {
+                || context.clusters().paused(name).isPresent()) {
             degradedSince = Optional.empty();
             return INTERVAL;
         }
         var problems = health.problems(cluster);
-        boolean drifted =
-                drift.apply(name).stream()
-                        .flatMap(it -> it.hosts().values().stream())
-                        .anyMatch(it -> !it.isEmpty());
-        if (problems.isEmpty() && !drifted) {
+        var drifted =
+                drift.apply(name)
+                        .map(it -> it.hosts().values().stream().anyMatch(host -> !host.isEmpty()));
+        if (problems.isEmpty() && !drifted.orElse(false)) {
             degradedSince = Optional.empty();
             attempts = 0;
+            drifted.flatMap(_ -> unfinishedChange(name)).ifPresent(id -> settledOperation = id);
             return INTERVAL;
         }
         var timer = context.timer();
         degradedSince = degradedSince.or(() -> Optional.of(timer.moment()));
         if (timer.isOver(degradedSince.orElseThrow(), GRACE) && isDue(name)) {
             lastAttempt = Optional.of(timer.moment());
-            heal(cluster, problems);
             attempts++;
+            var unfinished = unfinishedChange(name).filter(id -> !id.equals(settledOperation));
+            if (unfinished.isPresent()) {
+                LOG.warn(
+                        "self-healing of cluster {} waits for an operator, because operation {} did"
+                                + " not finish",
+                        name,
+                        unfinished.get());
+            } else {
+                heal(cluster, problems);
+            }
         }
         return INTERVAL;
     }
 
-    /** After a failed, cancelled or paused change, the accepted spec may not be wanted any more. */
-    private boolean waitsForOperator(String cluster) {
-        return context.clusters().paused(cluster).isPresent()
-                || context.operations()
-                        .newest(
-                                cluster,
-                                it -> !isAutomatic(it) && it.approval().intent().changesCluster())
-                        .filter(it ->
-                                it.state() != OperationState.DONE
-                                        && it.state() != OperationState.INCOMPLETE)
-                        .isPresent();
+    /**
+     * Returns the last change of the whole cluster if it failed or was cancelled, because the
+     * accepted spec may then not be wanted. A later repair or reboot does not confirm that spec.
+     */
+    private Optional<String> unfinishedChange(String cluster) {
+        return context.operations()
+                .newest(
+                        cluster,
+                        it ->
+                                switch (it.approval().intent()) {
+                                    case Intent.Apply _, Intent.Restore _, Intent.TakeDown _ ->
+                                            true;
+                                    default -> false;
+                                })
+                .filter(it ->
+                        it.state() != OperationState.DONE
+                                && it.state() != OperationState.INCOMPLETE)
+                .map(OperationRecord::id);
     }
 
     /** The stored operations keep the limit in force across a controller restart. */
@@ -117,33 +137,35 @@ public final class SelfHealingReconciler implements ClusterReconciler {
         return operation.operator().equals(Actor.controller().name());
     }
 
-    /** Tries the mildest remedy first, unless that has already failed. */
     private void heal(AcceptedCluster cluster, List<Blocker> problems) throws InterruptedException {
         var spec = cluster.spec().cluster();
+        boolean mayRestart =
+                spec.upgrade().window().map(it -> it.isOpen(context.timer().now())).orElse(true);
         if (problems.stream().anyMatch(RemainingProblems::needsDefragmentation)) {
             start(spec.name(), DefragmentEtcd.all(spec.name(), false, false));
-        } else if (attempts == 0 || !rebuild(spec.name(), problems)) {
-            boolean mayRestart =
-                    spec.upgrade()
-                            .window()
-                            .map(it -> it.isOpen(context.timer().now()))
-                            .orElse(true);
-            if (!start(spec.name(), new HealCluster(spec.name(), mayRestart)) && attempts == 0) {
-                rebuild(spec.name(), problems);
-            }
+        } else if (!mayRestart || !rebuild(cluster, problems)) {
+            start(spec.name(), new HealCluster(spec.name(), mayRestart));
         }
     }
 
-    /** Problems on several hosts probably have a common cause, so none of the hosts is rebuilt. */
-    private boolean rebuild(String cluster, List<Blocker> problems) throws InterruptedException {
+    /** Needs evidence of damage. Problems on several hosts probably have a common cause. */
+    private boolean rebuild(AcceptedCluster accepted, List<Blocker> problems)
+            throws InterruptedException {
+        String cluster = accepted.record().cluster();
         var hosts = problems.stream().map(Blocker::host).distinct().toList();
-        if (hosts.size() != 1
-                || !problems.stream().allMatch(RemainingProblems::needsRepair)
-                || ranWithin(cluster, BETWEEN_REBUILDS, Intent.Repair.class)) {
+        if (hosts.size() != 1 || ranWithin(cluster, BETWEEN_REBUILDS, Intent.Repair.class)) {
+            return false;
+        }
+        var roles =
+                health.damage(accepted).stream()
+                        .filter(it -> it.host().equals(hosts.getFirst()))
+                        .flatMap(it -> Role.of(it.role()).stream())
+                        .collect(Collectors.toSet());
+        if (roles.isEmpty()) {
             return false;
         }
         Function<String, Request> repair =
-                digest -> new RepairHost(cluster, hosts.getFirst(), Set.of(), false, digest);
+                digest -> new RepairHost(cluster, hosts.getFirst(), roles, false, digest);
         return context.run(repair.apply("")) instanceof AsksFirst(var plan)
                 && plan.concerns().isEmpty()
                 && start(cluster, repair.apply(plan.digest()));

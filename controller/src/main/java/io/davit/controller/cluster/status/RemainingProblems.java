@@ -74,13 +74,6 @@ public final class RemainingProblems implements HealthCheck {
         return problems;
     }
 
-    /**
-     * Returns whether the remedy of a problem is {@code davit repair}, with nothing to check first.
-     */
-    public static boolean needsRepair(Blocker problem) {
-        return problem.remedy().startsWith("run `davit repair ");
-    }
-
     /** Returns whether the remedy of a problem is {@code davit etcd defrag}. */
     public static boolean needsDefragmentation(Blocker problem) {
         return problem.remedy().startsWith("run `davit etcd defrag`");

@@ -155,6 +155,31 @@ class SelfHealingTest {
     }
 
     @Test
+    void rebuildsNoHostWithoutEvidenceOfDamage() throws Exception {
+        apply(ENABLED);
+        stopWorker();
+        bench.fleet()
+                .faultForEver(
+                        "w1/worker/service.k3s-agent", new StepOutcome.Failed("no", List.of()));
+        pass(35);
+
+        assertThat(automatic()).containsExactly("Heal", "Heal", "Heal");
+    }
+
+    @Test
+    void resumesOnceTheClusterWasHealthyAfterAFailedChange() throws Exception {
+        apply(ENABLED);
+        stopWorker();
+        bench.fleet().fault("w1/worker/await", new StepOutcome.Failed("no", List.of()));
+        assertThat(apply(ENABLED)).isEqualTo(OperationState.FAILED);
+        pass(1);
+        stopWorker();
+        pass(3);
+
+        assertThat(workerRuns()).isTrue();
+    }
+
+    @Test
     void rebuildsNoHostIfSeveralAreUnhealthy() throws Exception {
         apply(ENABLED);
         bench.fleet().deleteNode("w1");

@@ -15,6 +15,7 @@ class KnownCausesTest {
     /** Texts as programs say them → words of the cause that must be found. */
     private static final Map<String, String> TEXTS =
             Map.ofEntries(
+                    Map.entry("etcdserver: corrupt cluster", "CORRUPT alarm"),
                     Map.entry(
                             "open /etc/etcd/pki/peer.key: no such file or directory",
                             "certificate or key file"),
