@@ -132,10 +132,9 @@ public final class SystemctlSystemd implements Systemd {
     @Override
     public List<String> log(String unit, int lines) throws InterruptedException {
         try {
-            var finished =
-                    processes.run(
-                            Command.of(
-                                    Duration.ofSeconds(10),
+            var argv =
+                    new ArrayList<>(
+                            List.of(
                                     "journalctl",
                                     "_SYSTEMD_UNIT=" + unit + ".service",
                                     "+",
@@ -144,6 +143,11 @@ public final class SystemctlSystemd implements Systemd {
                                     "--output=cat",
                                     "--no-pager",
                                     "--quiet"));
+            if (unit(unit).activeState().equals("active")) {
+                // A running service repeats an error while it lasts, so older errors are resolved.
+                argv.add("--since=-60s");
+            }
+            var finished = processes.run(Command.of(Duration.ofSeconds(10), argv));
             return LogExcerpt.of(finished.stdout().lines().toList(), lines).stream()
                     .map(line -> Printable.line(line, 300))
                     .toList();
