@@ -147,7 +147,7 @@ public final class Bench {
                 spec,
                 bindings,
                 record,
-                observed(),
+                observed().withAddons(fleet.addons().states(spec.cluster())),
                 catalog(spec).with(packageSets),
                 material.material(spec.cluster().name()),
                 timer.now(),

@@ -138,6 +138,7 @@ public final class Specs {
                         List.of(),
                         Optional.empty(),
                         false,
+                        List.of(),
                         hosts),
                 1);
     }
@@ -192,6 +193,7 @@ public final class Specs {
                 c.pools(),
                 c.spareAfter(),
                 c.selfHealing(),
+                c.addons(),
                 hosts);
     }
 

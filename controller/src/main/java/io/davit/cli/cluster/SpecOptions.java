@@ -37,7 +37,7 @@ final class SpecOptions {
 
     /** The file's content, read now. */
     ByteString yaml() {
-        return ByteString.copyFrom(file.read());
+        return ByteString.copyFrom(file.readComplete());
     }
 
     /** To be shown before line and column. */

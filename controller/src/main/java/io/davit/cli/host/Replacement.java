@@ -46,7 +46,9 @@ record Replacement(
      */
     int run(String name, String with) {
         byte[] yaml = file.read();
-        var read = new SpecReader(K3sKeys.standard()).read(yaml, new OfflineVersions());
+        var read =
+                new SpecReader(K3sKeys.standard())
+                        .read(file.withAddonFiles(yaml), new OfflineVersions());
         var host = host(read, name);
         var next =
                 new SpareHosts(
@@ -72,7 +74,7 @@ record Replacement(
         if (dryRun) {
             var preview =
                     PlanRequest.newBuilder()
-                            .setSpecYaml(ByteString.copyFrom(wanted))
+                            .setSpecYaml(ByteString.copyFrom(file.withAddonFiles(wanted)))
                             .setFileName(file.shown())
                             .setAllowDowntime(allowDowntime)
                             .setRotateCredentials(rotateCredentials)
@@ -83,7 +85,7 @@ record Replacement(
         }
         var request =
                 ApplyRequest.newBuilder()
-                        .setSpecYaml(ByteString.copyFrom(wanted))
+                        .setSpecYaml(ByteString.copyFrom(file.withAddonFiles(wanted)))
                         .setFileName(file.shown())
                         .setAllowDowntime(allowDowntime)
                         .setRotateCredentials(rotateCredentials)

@@ -64,7 +64,8 @@ final class Simulation {
     }
 
     private static ClusterSpec spec(SpecFile file) {
-        var read = new SpecReader(K3sKeys.standard()).read(file.read(), new OfflineVersions());
+        var read =
+                new SpecReader(K3sKeys.standard()).read(file.readComplete(), new OfflineVersions());
         if (!read.problems().isEmpty() || read.spec().isEmpty()) {
             var problems = PlanMessages.problems(file.shown(), read.problems());
             throw new CliException(

@@ -20,7 +20,7 @@ final class SpecCheck {
     static int run(SpecFile file, Output out) {
         String shown = file.shown();
         var versions = new OfflineVersions();
-        var read = new SpecReader(K3sKeys.standard()).read(file.read(), versions);
+        var read = new SpecReader(K3sKeys.standard()).read(file.readComplete(), versions);
         // the same JSON as that of davit plan, which reports the same problems
         var answer = PlanResponse.newBuilder();
         answer.addAllProblems(PlanMessages.problems(shown, read.problems()));

@@ -84,7 +84,11 @@ public final class SpecCommand {
             ONE_HOST("one-host"),
             SMALL("small"),
             HA("ha"),
-            POOL("pool");
+            POOL("pool"),
+            CILIUM("cilium"),
+            GITOPS("gitops"),
+            METALLB("metallb"),
+            LONGHORN("longhorn");
 
             private final String text;
 

@@ -3,6 +3,7 @@ package io.davit.cli.spec;
 import io.davit.cli.client.CliException;
 import io.davit.cli.client.ExitCode;
 import io.davit.common.SizeLimit;
+import io.davit.controller.model.spec.AddonFiles;
 import io.davit.controller.model.spec.SpecReader;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The spec that a person names on the command line; {@code -} is standard input. */
@@ -39,6 +41,36 @@ public final class SpecFile {
         } catch (IOException e) {
             throw new CliException(
                     ExitCode.USAGE, "cannot read " + file + ": " + e.getMessage(), "");
+        }
+    }
+
+    /** Returns the spec together with the files that its add-ons refer to. */
+    public byte[] readComplete() {
+        return withAddonFiles(read());
+    }
+
+    /**
+     * Appends the files that the add-ons refer to. For standard input, paths start at the working
+     * directory.
+     */
+    public byte[] withAddonFiles(byte[] yaml) {
+        return AddonFiles.embed(yaml, this::addonFile);
+    }
+
+    private Optional<String> addonFile(String name) {
+        Path path = Path.of(file).resolveSibling(name);
+        try (var in = Files.newInputStream(path)) {
+            return Optional.of(
+                    new String(
+                            asUtf8(new SizeLimit(SpecReader.MAX_BYTES).read(in, "it")),
+                            StandardCharsets.UTF_8));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (IOException e) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "cannot read " + path + ": " + e.getMessage(),
+                    "check valuesFile and manifestFile in the spec");
         }
     }
 

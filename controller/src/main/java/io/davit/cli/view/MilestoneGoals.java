@@ -27,6 +27,7 @@ final class MilestoneGoals {
             case "FetchArtifact" -> firstBegins("downloading " + what + " to HOSTS");
             case "StoreBlob" -> done("took an etcd snapshot on HOSTS");
             case "EnsureBlob" -> done("restored the etcd snapshot on HOSTS");
+            case "EnsureAddon" -> done(what + ": done");
             case "AwaitVirtualIp" -> done("the virtual IP is active");
             case "AwaitSystemWorkloads" -> done("the Pods in kube-system are ready");
             case "EndBinding" -> done("removed HOSTS from the cluster");

@@ -32,6 +32,7 @@ final class PlanActions {
                     "EnsureService",
                     "PrepareRole",
                     "EnsureBlob",
+                    "EnsureAddon",
                     "RotateAgentToken",
                     "RotateServerCredentials");
 

@@ -1,5 +1,6 @@
 package io.davit.controller.plan;
 
+import io.davit.controller.plan.addon.AddonPhase;
 import io.davit.controller.plan.context.PlanBuilder;
 import io.davit.controller.plan.context.PlanContext;
 import io.davit.controller.plan.context.PlanInput;
@@ -60,6 +61,7 @@ final class ApplyPhases {
             releaseVirtualIp(cluster);
             reconcileEtcd(cluster);
             reconcileLoadBalancers(cluster);
+            new AddonPhase(input, cluster, plan).updateNetwork();
             reconcileServers(cluster);
             cluster = reconcileWorkers(cluster);
             cluster = convertWorkersToServers(cluster);
@@ -72,6 +74,7 @@ final class ApplyPhases {
             uninstallRemovedRoles(removals);
             revokeOldCredentials(cluster, rotation);
             releaseForceRemovedHosts(removals);
+            new AddonPhase(input, cluster, plan).reconcile();
             pauseBetweenVersions(cluster);
             stopIfWorkerWentOffline();
         }

@@ -118,6 +118,11 @@ final class SimulatedAgent {
                     setAside(command.role(), work.args().getOrDefault("name", ""));
             case AgentWork.RunAction work -> action(role, work);
             case AgentWork.RemoveRole work -> remove(command.role(), work);
+            case AgentWork.EnsureAddon work ->
+                    world.serverAnswers(host)
+                            ? world.addons().run(work, command)
+                            : new StepOutcome.Retry(
+                                    java.time.Duration.ofSeconds(5), "connection refused");
             case AgentWork.Reboot work -> world.reboots().begin(host, work, now);
             case AgentWork.EnsureBlob work -> data(role, work);
             case AgentWork.StoreBlob work -> snapshot(operationId, command, work);

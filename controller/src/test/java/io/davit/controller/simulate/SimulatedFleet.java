@@ -572,12 +572,17 @@ public final class SimulatedFleet implements Agents {
                 .<CheckResult>map(command ->
                         refused.contains(command.stepId())
                                 ? new CheckResult.Refused(command.stepId(), "no such action")
-                                : new CheckResult.WouldChange(
-                                        command.stepId(),
-                                        command.work().what(),
-                                        "",
-                                        List.of(),
-                                        false))
+                                : command.work() instanceof AgentWork.EnsureAddon addon
+                                        ? new CheckResult.OfAddon(
+                                                command.stepId(),
+                                                world.addons().state(addon.name()),
+                                                "")
+                                        : new CheckResult.WouldChange(
+                                                command.stepId(),
+                                                command.work().what(),
+                                                "",
+                                                List.of(),
+                                                false))
                 .toList();
     }
 
@@ -596,6 +601,10 @@ public final class SimulatedFleet implements Agents {
     public BatchEnd work(HostId id, Batch batch, BatchListener listener)
             throws InterruptedException {
         return execute(id, batch, listener, () -> true);
+    }
+
+    public SimulatedAddons addons() {
+        return world.addons();
     }
 
     public synchronized boolean isConnected(HostId id) {

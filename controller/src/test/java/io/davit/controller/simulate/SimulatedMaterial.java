@@ -22,6 +22,9 @@ import java.util.stream.IntStream;
 /** Material whose values follow from cluster and name, so that tests can repeat them. */
 public final class SimulatedMaterial implements MaterialSource, SecretResolver {
 
+    /** The values of the secrets that users stored, by name. */
+    public final Map<String, String> userSecrets = new HashMap<>();
+
     private final Set<String> made = new HashSet<>();
     private final Map<String, AgentToken> tokens = new HashMap<>();
     private final Map<String, ServerCredentials> servers = new HashMap<>();
@@ -102,7 +105,11 @@ public final class SimulatedMaterial implements MaterialSource, SecretResolver {
         if (!exists(cluster, Content.of(reference))) {
             throw new IllegalStateException("cluster " + cluster + " has no " + reference);
         }
-        return Secret.ofText(value(cluster, reference));
+        return Secret.ofText(
+                reference
+                        .userSecret()
+                        .map(it -> "\"" + userSecrets.get(it) + "\"")
+                        .orElse(value(cluster, reference)));
     }
 
     private static String value(String cluster, Content.SecretRef reference) {
@@ -132,7 +139,7 @@ public final class SimulatedMaterial implements MaterialSource, SecretResolver {
 
         @Override
         public boolean hasUserSecret(String name) {
-            return false;
+            return userSecrets.containsKey(name);
         }
 
         private final String cluster;

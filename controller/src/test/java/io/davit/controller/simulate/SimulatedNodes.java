@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * deletes it. Called with the fleet's lock held.
  */
 final class SimulatedNodes {
+    final SimulatedAddons addons = new SimulatedAddons();
 
     private final Collection<SimulatedHost> hosts;
     private final Map<String, String> names;
@@ -125,7 +126,7 @@ final class SimulatedNodes {
                 node.unschedulable(),
                 node.cordonedBy(),
                 node.labelsAndTaints(),
-                runs ? "True" : "Unknown",
+                !runs ? "Unknown" : addons.hasNetwork() ? "True" : "False",
                 kubeletVersion(node.name()));
     }
 

@@ -404,6 +404,8 @@ final class SimulatedWorld {
                     case "control-plane ping", "control-plane readyz" -> serverAnswers(host);
                     case "control-plane node-ready", "control-plane node-registered" ->
                             serverAnswers(host)
+                                    && (addons().hasNetwork()
+                                            || call.probe().equals("node-registered"))
                                     && node(call.args().getOrDefault("name", ""), nodeNames);
                     case "control-plane node-version" ->
                             serverAnswers(host)
@@ -510,5 +512,9 @@ final class SimulatedWorld {
                         .anyMatch(host ->
                                 host.runs("control-plane", "k3s")
                                         || host.runs("worker", "k3s-agent"));
+    }
+
+    SimulatedAddons addons() {
+        return nodes.addons;
     }
 }

@@ -29,7 +29,9 @@ import javax.net.ssl.SSLException;
  */
 public final class ControllerChannels implements AutoCloseable {
 
-    private static final int LARGEST_MESSAGE = 512 * 1024;
+    /** Allows one add-on of the largest size. */
+    private static final int LARGEST_MESSAGE = 2 << 20;
+
     private static final int LARGEST_METADATA = 8 * 1024;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration KEEPALIVE_INTERVAL = Duration.ofSeconds(30);

@@ -59,6 +59,7 @@ public final class Observer {
                         .setFacts(facts.read())
                         .setWithoutSecretDigests(!withSecretDigests)
                         .addFeatures(AgentFeature.AGENT_FEATURE_KEEPS_VOLUMES)
+                        .addFeatures(AgentFeature.AGENT_FEATURE_ADDONS)
                         .addFeatures(AgentFeature.AGENT_FEATURE_MAINTAINS_ETCD)
                         .addFeatures(AgentFeature.AGENT_FEATURE_SETS_DATA_ASIDE)
                         .addFeatures(AgentFeature.AGENT_FEATURE_REGISTRY_AUTH)

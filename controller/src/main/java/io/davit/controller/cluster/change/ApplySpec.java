@@ -2,12 +2,14 @@ package io.davit.controller.cluster.change;
 
 import io.davit.controller.cluster.accepted.Acceptance;
 import io.davit.controller.engine.operation.OperationRecord;
+import io.davit.controller.model.spec.Addon;
 import io.davit.controller.plan.material.CredentialRotation;
 import io.davit.controller.plan.step.AgentWork;
 import io.davit.controller.plan.step.Approval;
 import io.davit.controller.plan.step.Bindings;
 import io.davit.controller.plan.step.Plan;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -70,6 +72,18 @@ public record ApplySpec(
                         desired.spec(),
                         bindings(desired, plan),
                         operation);
+    }
+
+    @Override
+    public List<String> warnings(DesiredCluster desired) {
+        var kept = desired.spec().cluster().addons().stream().map(Addon::name).toList();
+        return desired.seen().stream()
+                .flatMap(it -> it.spec().cluster().addons().stream())
+                .filter(it -> !(it.source() instanceof Addon.Removed) && !kept.contains(it.name()))
+                .map(it ->
+                        "add-on %1$s is no longer in the spec and stays in the cluster, unmanaged; to delete it, add {name: %1$s, remove: true} to spec.addons"
+                                .formatted(it.name()))
+                .toList();
     }
 
     @Override

@@ -156,6 +156,21 @@ public sealed interface Finding {
         }
     }
 
+    /** The Helm release or a workload of an add-on is not ready. */
+    record AddonUnhealthy(String name, String why) implements Finding {
+        @Override
+        public String text() {
+            return "add-on %s is unhealthy: %s".formatted(name, why);
+        }
+
+        @Override
+        public String remedy() {
+            return "run `kubectl describe` for the workload and read the logs of its Pods; if the"
+                    + " add-on's values are wrong, correct the spec and apply it"
+                    + " (docs/addons.md)";
+        }
+    }
+
     /** A file system has little room left. */
     record DiskNearlyFull(String host, FileSystem disk) implements Finding {
 

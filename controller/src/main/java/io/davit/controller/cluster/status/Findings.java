@@ -187,6 +187,9 @@ final class Findings {
                                     found.add(new NotAsApplied(host, differences));
                                 }
                             });
+                    drift.unhealthyAddons()
+                            .forEach((name, why) ->
+                                    found.add(new Finding.AddonUnhealthy(name, why)));
                     drift.additions()
                             .forEach((host, additions) ->
                                     found.add(new ServicesChangedByOthers(host, additions)));

@@ -167,7 +167,7 @@ final class RoleProbes {
          * The node's condition: what a server says that finds it ready, else the last that answers.
          */
         private RoleHealth node(List<HostId> servers) throws InterruptedException {
-            boolean cniIsOurs = !cluster.spec().cluster().network().cni().equals("none");
+            boolean cniIsOurs = !cluster.spec().cluster().leavesCniToUser();
             var last = RoleHealth.notOk(role, "no server is available to report the node's state");
             int away = 0;
             for (HostId server : servers) {

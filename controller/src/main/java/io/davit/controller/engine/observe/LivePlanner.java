@@ -98,6 +98,9 @@ public record LivePlanner(
                                 BACKGROUND_TIMEOUT);
         if (cluster.record().firstServer() instanceof FirstServer.Started) {
             observed = readNodes(observed, cluster, BACKGROUND_TIMEOUT);
+            observed =
+                    new AddonReadings(agents)
+                            .readInto(observed, cluster.spec().cluster(), servers(cluster));
         }
         var spec = cluster.spec().cluster();
         var archs = archs(cluster.spec(), observed);
@@ -244,6 +247,9 @@ public record LivePlanner(
         observed =
                 new SystemWorkloadReadings(agents, timer)
                         .readInto(observed, spec, servers(cluster));
+        if (approval.intent() instanceof Intent.Apply || approval.intent() instanceof Intent.Heal) {
+            observed = new AddonReadings(agents).readInto(observed, spec, servers(cluster));
+        }
         observed = new FileReadings(agents).readInto(observed, spec, approval);
         return new Facts(observed, catalog(cluster.spec(), observed));
     }

@@ -129,7 +129,7 @@ public final class RepairDiagnosis {
 
     /** Without a CNI, a registered node is enough. */
     private boolean isNodeUp() {
-        boolean noCni = cluster.spec().cluster().network().cni().equals("none");
+        boolean noCni = cluster.spec().cluster().leavesCniToUser();
         return observed.nodes()
                 .map(nodes -> nodes.get(host.name()))
                 .filter(node ->

@@ -127,6 +127,7 @@ public record Envelope(
     private static List<String> destructiveIds(Step step) {
         return switch (step.work()) {
             case AgentWork.RemoveRole remove -> List.of(remove.host().id());
+            case AgentWork.EnsureAddon addon -> addon.deletes();
             case ControllerWork.EndBinding end -> List.of(end.hostId().id());
             case ControllerWork.RotateAgentToken rotate ->
                     rotate.excludedHosts().keySet().stream().map(HostId::value).toList();

@@ -5,6 +5,7 @@ import io.davit.controller.model.spec.Role;
 import io.davit.controller.model.spec.UpgradeCheck;
 import io.davit.controller.model.spec.ValidSpec;
 import io.davit.controller.plan.rollout.TurnGate;
+import io.davit.controller.plan.step.AgentWork;
 import io.davit.controller.plan.step.AgentWork.EnsureArtifact;
 import io.davit.controller.plan.step.AgentWork.RunAction;
 import io.davit.controller.plan.step.Approval;
@@ -52,6 +53,7 @@ public final class Preflight {
     public Plan look(Plan plan, ValidSpec spec, Bindings bindings, Approval approval)
             throws InterruptedException {
         var findings = new Findings();
+        plan.steps().forEach(step -> lookAtAddon(step, findings));
         var volumes =
                 new VolumeCheck(agents, plan, approval, findings)
                         .volumes(bindings.hosts(spec.cluster(), Role.CONTROL_PLANE));
@@ -114,6 +116,24 @@ public final class Preflight {
                                         .formatted(it.artifact())))
                 .distinct()
                 .forEach(findings::concern);
+    }
+
+    /** Deleting the objects of an add-on needs confirmation. */
+    private static void lookAtAddon(Step step, Findings findings) {
+        if (step.work() instanceof AgentWork.EnsureAddon addon && !addon.deletes().isEmpty()) {
+            findings.concern(
+                    Blocker.of(
+                            "%s: the apply deletes %s%s"
+                                    .formatted(
+                                            addon.what(),
+                                            String.join(", ", addon.deletes()),
+                                            step.downtime().isEmpty()
+                                                    ? ""
+                                                    : ", and " + step.downtime()),
+                            "check that no data is needed: deleting a Namespace,"
+                                + " CustomResourceDefinition or PersistentVolumeClaim also deletes"
+                                + " its contents"));
+        }
     }
 
     private static boolean bringsK3s(Step step) {

@@ -90,6 +90,7 @@ final class ClusterSteps {
     private boolean joins(Step step, List<Step> batch) {
         return step.work() instanceof AgentWork work
                 && work.published().isEmpty()
+                && !(work instanceof AgentWork.EnsureAddon) // too large to share a message
                 && step.hostId().equals(batch.getFirst().hostId())
                 && !step.isDisruptive()
                 && HostQueues.fits(step, batch)

@@ -39,6 +39,10 @@ final class CommandMaker {
                 work instanceof WriteFile write
                         ? Optional.of(new Command.Bytes(bytes(cluster, write.content())))
                         : Optional.empty();
+        if (work instanceof AgentWork.EnsureAddon addon
+                && !addon.secretValues().parts().isEmpty()) {
+            body = Optional.of(new Command.Bytes(bytes(cluster, addon.secretValues())));
+        }
         return new Command(
                 step.id(),
                 attempt,

@@ -11,7 +11,7 @@ import java.util.Map;
 /** Divides a plan into what has one owner each. */
 final class HostQueues {
 
-    /** Characters of content that one batch may carry; a message has at most 512 KiB. */
+    /** Characters of content that one batch may carry; older agents accept 512 KiB. */
     private static final int BATCH_CONTENT = 128 * 1024;
 
     private static final int BATCH_STEPS = 64;

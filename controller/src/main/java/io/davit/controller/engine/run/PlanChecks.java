@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Asks the agents to check a plan: what each step would change, with diffs. It adds exactness to a
@@ -119,7 +120,20 @@ public final class PlanChecks {
 
     private List<CheckResult> ask(HostId host, List<Command> list) throws InterruptedException {
         try {
-            return agents.check(host, list, DEADLINE);
+            // An add-on is too large to share a message.
+            var parts =
+                    list.stream()
+                            .collect(
+                                    Collectors.partitioningBy(
+                                            it -> it.work() instanceof AgentWork.EnsureAddon));
+            var others = parts.getOrDefault(false, List.of());
+            var results =
+                    new ArrayList<CheckResult>(
+                            others.isEmpty() ? List.of() : agents.check(host, others, DEADLINE));
+            for (Command addon : parts.getOrDefault(true, List.of())) {
+                results.addAll(agents.check(host, List.of(addon), DEADLINE));
+            }
+            return results;
         } catch (HostAwayException e) {
             return list.stream()
                     .<CheckResult>map(c ->
@@ -133,6 +147,17 @@ public final class PlanChecks {
     private Optional<Command> command(String cluster, Step step, AgentWork work) {
         if (!step.knownAfter().isEmpty()) {
             return Optional.empty();
+        }
+        if (work instanceof AgentWork.EnsureAddon) { // its secrets are not sent
+            return Optional.of(
+                    new Command(
+                            step.id(),
+                            1,
+                            step.role(),
+                            step.reason().toString(),
+                            step.deadline(),
+                            work,
+                            Optional.empty()));
         }
         if (work instanceof WriteFile write && write.secret()) {
             return step.hostId()

@@ -85,6 +85,7 @@ public final class RunningSteps implements CertificateSigner, ArtifactGate, Blob
                     AgentWork.RunAction _,
                     AgentWork.PrepareRole _,
                     AgentWork.AwaitHealthy _,
+                    AgentWork.EnsureAddon _,
                     AgentWork.Reboot _,
                     AgentWork.RemoveRole _ ->
                     new ToNothing();

@@ -1,5 +1,6 @@
 package io.davit.controller.fleet.session;
 
+import io.davit.controller.model.observed.AddonState;
 import java.util.List;
 
 /**
@@ -28,4 +29,7 @@ public sealed interface CheckResult {
     record Refused(String stepId, String why) implements CheckResult {}
 
     record CannotTell(String stepId, String why, String remedy) implements CheckResult {}
+
+    /** The state of an add-on, and the diff from its last applied objects to those of the step. */
+    record OfAddon(String stepId, AddonState state, String diff) implements CheckResult {}
 }

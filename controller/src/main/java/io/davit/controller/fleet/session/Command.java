@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param stepId unique within its operation
  * @param attempt counts from 1; higher when it is sent again
  * @param work every {@code Ref} in it is {@code Known}
- * @param body of a WriteFile only
+ * @param body the content of a WriteFile, or the secret values of an EnsureAddon
  */
 public record Command(
         String stepId,

@@ -17,6 +17,9 @@ final class ForeignMessage {
     private static final FieldDescriptor DIFF =
             WouldChange.getDescriptor().findFieldByNumber(WouldChange.DIFF_FIELD_NUMBER);
 
+    private static final FieldDescriptor ADDON_DIFF =
+            io.davit.proto.agent.v1.AddonState.getDescriptor().findFieldByName("diff");
+
     private ForeignMessage() {}
 
     /**
@@ -74,7 +77,8 @@ final class ForeignMessage {
 
     private static Object inPlainLines(FieldDescriptor field, Object value) {
         return switch (value) {
-            case String text when field.equals(DIFF) -> ForeignText.lines(text);
+            case String text when field.equals(DIFF) || field.equals(ADDON_DIFF) ->
+                    ForeignText.lines(text);
             case String text -> ForeignText.line(text);
             case Message inner -> inPlainLines(inner);
             case List<?> list -> list.stream().map(it -> inPlainLines(field, it)).toList();

@@ -1,6 +1,7 @@
 package io.davit.controller.fleet.session;
 
 import io.davit.common.Names;
+import io.davit.controller.model.observed.AddonState;
 import io.davit.controller.model.observed.AgentFeature;
 import io.davit.controller.model.observed.HostFacts;
 import io.davit.controller.model.observed.Observation;
@@ -41,6 +42,7 @@ final class FromWire {
     private static Optional<AgentFeature> feature(io.davit.proto.agent.v1.AgentFeature feature) {
         return switch (feature) {
             case AGENT_FEATURE_SETS_DATA_ASIDE -> Optional.of(AgentFeature.SETS_DATA_ASIDE);
+            case AGENT_FEATURE_ADDONS -> Optional.of(AgentFeature.ADDONS);
             case AGENT_FEATURE_KEEPS_VOLUMES -> Optional.of(AgentFeature.KEEPS_VOLUMES);
             case AGENT_FEATURE_REGISTRY_AUTH -> Optional.of(AgentFeature.REGISTRY_AUTH);
             case AGENT_FEATURE_PAGES_NODES -> Optional.of(AgentFeature.PAGES_NODES);
@@ -200,6 +202,20 @@ final class FromWire {
         String step = result.getStepId();
         return switch (result.getKindCase()) {
             case UNCHANGED -> new CheckResult.Unchanged(step);
+            case ADDON -> {
+                var it = result.getAddon();
+                yield new CheckResult.OfAddon(
+                        step,
+                        new AddonState(
+                                it.getExists(),
+                                it.getDigest(),
+                                it.getObjectsList(),
+                                it.getRelease(),
+                                it.getHandedOver(),
+                                it.getDriftList(),
+                                it.getUnhealthyList()),
+                        it.getDiff());
+            }
             case WOULD_CHANGE ->
                     new CheckResult.WouldChange(
                             step,

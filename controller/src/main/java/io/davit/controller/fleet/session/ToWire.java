@@ -74,6 +74,7 @@ final class ToWire {
                             RunAction.newBuilder()
                                     .setAction(work.action())
                                     .putAllArgs(work.args()));
+            case AgentWork.EnsureAddon work -> step.setEnsureAddon(addon(work, command));
             case AgentWork.PrepareRole _ -> step.setPrepareRole(PrepareRole.getDefaultInstance());
             case AgentWork.AwaitHealthy work -> {
                 var await = AwaitHealthy.newBuilder().setStableFor(duration(work.stableFor()));
@@ -130,6 +131,24 @@ final class ToWire {
                 .setSizeBytes(file.sizeBytes())
                 .setFileName(file.fileName())
                 .build();
+    }
+
+    private static io.davit.proto.agent.v1.EnsureAddon.Builder addon(
+            AgentWork.EnsureAddon work, Command command) {
+        var addon =
+                io.davit.proto.agent.v1.EnsureAddon.newBuilder()
+                        .setName(work.name())
+                        .setGoal(
+                                io.davit.proto.agent.v1.AddonGoal.valueOf(
+                                        "ADDON_GOAL_" + work.goal()))
+                        .setNamespace(work.namespace())
+                        .setObjects(work.objects())
+                        .setOnce(work.once())
+                        .addAllDeletes(work.deletes());
+        if (command.body().orElse(null) instanceof Command.Bytes(var values)) {
+            addon.setSecretValues(ByteString.copyFrom(values.reveal()));
+        }
+        return addon;
     }
 
     private static HeldPackages set(AgentWork.EnsureHeldPackage work) {

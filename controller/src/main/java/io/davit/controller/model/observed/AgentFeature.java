@@ -4,6 +4,8 @@ package io.davit.controller.model.observed;
 public enum AgentFeature {
     /** The removal of a role erases volumes only if the step says so. */
     KEEPS_VOLUMES,
+    /** The agent installs add-ons. */
+    ADDONS,
     /** The agent has the action {@code set-aside}, and reports the directories that it creates. */
     SETS_DATA_ASIDE,
 

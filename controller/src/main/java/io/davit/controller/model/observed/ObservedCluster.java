@@ -20,6 +20,7 @@ import java.util.TreeMap;
  * @param lackingWorkloads names of what lacks Pods in kube-system; empty where nobody was asked, or
  *     could tell
  * @param missingFiles files that the spec refers to and that a host reported as missing
+ * @param addons the add-ons whose state a server reported, by name
  */
 public record ObservedCluster(
         Map<HostId, ObservedHost> hosts,
@@ -28,7 +29,8 @@ public record ObservedCluster(
         EtcdVotes etcd,
         Set<String> takenAddresses,
         Optional<Set<String>> lackingWorkloads,
-        Map<HostId, Set<String>> missingFiles) {
+        Map<HostId, Set<String>> missingFiles,
+        Map<String, AddonState> addons) {
 
     public ObservedCluster {
         var sorted =
@@ -36,6 +38,7 @@ public record ObservedCluster(
         sorted.putAll(hosts);
         hosts = Collections.unmodifiableSortedMap(sorted);
         missingFiles = Map.copyOf(missingFiles);
+        addons = Map.copyOf(addons);
         takenAddresses = Set.copyOf(takenAddresses);
         lackingWorkloads = lackingWorkloads.map(Set::copyOf);
         nodes = nodes.map(map -> Collections.unmodifiableSortedMap(new TreeMap<>(map)));
@@ -52,6 +55,7 @@ public record ObservedCluster(
                 EtcdVotes.UNKNOWN,
                 Set.of(),
                 Optional.empty(),
+                Map.of(),
                 Map.of());
     }
 
@@ -65,18 +69,26 @@ public record ObservedCluster(
                 etcd,
                 takenAddresses,
                 lackingWorkloads,
-                missingFiles);
+                missingFiles,
+                addons);
     }
 
     /** Returns a copy whose list of nodes is marked as incomplete. */
     public ObservedCluster withNodesCut() {
         return new ObservedCluster(
-                hosts, nodes, true, etcd, takenAddresses, lackingWorkloads, missingFiles);
+                hosts, nodes, true, etcd, takenAddresses, lackingWorkloads, missingFiles, addons);
     }
 
     public ObservedCluster with(EtcdVotes votes) {
         return new ObservedCluster(
-                hosts, nodes, nodesAreCut, votes, takenAddresses, lackingWorkloads, missingFiles);
+                hosts,
+                nodes,
+                nodesAreCut,
+                votes,
+                takenAddresses,
+                lackingWorkloads,
+                missingFiles,
+                addons);
     }
 
     /** The same with another view of one host. */
@@ -84,24 +96,57 @@ public record ObservedCluster(
         var next = new TreeMap<>(hosts);
         next.put(host.hostId(), host);
         return new ObservedCluster(
-                next, nodes, nodesAreCut, etcd, takenAddresses, lackingWorkloads, missingFiles);
+                next,
+                nodes,
+                nodesAreCut,
+                etcd,
+                takenAddresses,
+                lackingWorkloads,
+                missingFiles,
+                addons);
     }
 
     /** The same, and a stranger has this address. */
     public ObservedCluster withTakenAddress(String address) {
         return new ObservedCluster(
-                hosts, nodes, nodesAreCut, etcd, Set.of(address), lackingWorkloads, missingFiles);
+                hosts,
+                nodes,
+                nodesAreCut,
+                etcd,
+                Set.of(address),
+                lackingWorkloads,
+                missingFiles,
+                addons);
     }
 
     /** The same, and these lack Pods in kube-system. */
     public ObservedCluster withLackingWorkloads(Set<String> names) {
         return new ObservedCluster(
-                hosts, nodes, nodesAreCut, etcd, takenAddresses, Optional.of(names), missingFiles);
+                hosts,
+                nodes,
+                nodesAreCut,
+                etcd,
+                takenAddresses,
+                Optional.of(names),
+                missingFiles,
+                addons);
     }
 
     public ObservedCluster withMissingFiles(Map<HostId, Set<String>> files) {
         return new ObservedCluster(
-                hosts, nodes, nodesAreCut, etcd, takenAddresses, lackingWorkloads, files);
+                hosts, nodes, nodesAreCut, etcd, takenAddresses, lackingWorkloads, files, addons);
+    }
+
+    public ObservedCluster withAddons(Map<String, AddonState> states) {
+        return new ObservedCluster(
+                hosts,
+                nodes,
+                nodesAreCut,
+                etcd,
+                takenAddresses,
+                lackingWorkloads,
+                missingFiles,
+                states);
     }
 
     public Optional<ObservedHost> host(HostId id) {

@@ -49,6 +49,7 @@ public record ClusterSpec(
         List<PoolSpec> pools,
         Optional<Duration> spareAfter,
         boolean selfHealing,
+        List<Addon> addons,
         List<HostSpec> hosts) {
 
     /** Where k3s servers and the balancers before them listen. */
@@ -62,6 +63,7 @@ public record ClusterSpec(
         agent = Collections.unmodifiableSortedMap(new TreeMap<>(agent));
         etcdSettings = Collections.unmodifiableSortedMap(new TreeMap<>(etcdSettings));
         pools = List.copyOf(pools);
+        addons = List.copyOf(addons);
         hosts = List.copyOf(hosts);
     }
 
@@ -94,6 +96,7 @@ public record ClusterSpec(
                 pools,
                 spareAfter,
                 selfHealing,
+                addons,
                 hosts);
     }
 
@@ -120,6 +123,7 @@ public record ClusterSpec(
                 pools,
                 spareAfter,
                 selfHealing,
+                addons,
                 other);
     }
 
@@ -161,9 +165,15 @@ public record ClusterSpec(
         return host.has(Role.CONTROL_PLANE) ? k3sVersion : workerVersion();
     }
 
+    /** Returns whether the user installs the CNI, so that Davit cannot wait for Ready nodes. */
+    public boolean leavesCniToUser() {
+        return network.cni().equals("none") && addons.stream().noneMatch(Addon::network);
+    }
+
     /** Returns the names of the secrets that the spec refers to. */
     public SortedSet<String> secretNames() {
         var names = new TreeSet<String>();
+        addons.forEach(addon -> names.addAll(addon.secretNames()));
         for (var credentials : registries.auth().values()) {
             for (SpecValue value : credentials.values()) {
                 if (value instanceof SpecValue.SecretReference(var secret)) {
@@ -212,7 +222,7 @@ public record ClusterSpec(
     }
 
     /**
-     * @param cni "flannel" or "none"
+     * @param cni "flannel", "cilium" or "none"
      * @param flannelBackend "vxlan", "host-gw", "wireguard-native"
      */
     public record Network(

@@ -73,8 +73,8 @@ final class K3sRules {
             Registries registries,
             boolean severalNodes) {
         keys.forEach((key, value) -> {
-            if (network.cni().equals("none")) {
-                withoutFlannel(part + key, key, value);
+            if (!network.cni().equals("flannel")) {
+                withoutFlannel(network.cni(), part + key, key, value);
             }
             if (OF_MIRRORS.contains(key) && isTrue(value) && registries.mirrors().isEmpty()) {
                 add(
@@ -100,19 +100,19 @@ final class K3sRules {
         });
     }
 
-    private void withoutFlannel(String path, String key, Object value) {
+    private void withoutFlannel(String cni, String path, String key, Object value) {
         if (key.startsWith("flannel-")) {
             add(
                     path,
                     "no-effect",
-                    "\"" + key + "\" is given, but cni is none",
+                    "\"" + key + "\" is given, but cni is " + cni,
                     "remove it, or write \"cni: flannel\"");
         }
         if (key.equals("disable-network-policy") && !isTrue(value)) {
             add(
                     path,
                     "owned-key",
-                    "\"disable-network-policy\" is already implied by \"cni: none\"",
+                    "\"disable-network-policy\" is already implied by \"cni: " + cni + "\"",
                     "remove it");
         }
     }

@@ -16,7 +16,7 @@ final class NetworkReader {
     static final Network DEFAULT =
             new Network("flannel", "vxlan", List.of("10.42.0.0/16"), List.of("10.43.0.0/16"));
 
-    private static final List<String> CNIS = List.of("flannel", "none");
+    private static final List<String> CNIS = List.of("flannel", "cilium", "none");
     private static final List<String> BACKENDS = List.of("vxlan", "host-gw", "wireguard-native");
 
     private final ProblemList problems;
@@ -33,11 +33,11 @@ final class NetworkReader {
         String cni = oneOf(fields.text("cni"), CNIS).orElse(DEFAULT.cni());
         var backend = fields.text("flannelBackend");
         String flannelBackend = oneOf(backend, BACKENDS).orElse(DEFAULT.flannelBackend());
-        if (cni.equals("none") && backend.isPresent()) {
+        if (!cni.equals("flannel") && backend.isPresent()) {
             problems.add(
                     backend.get(),
                     "wrong-value",
-                    "flannelBackend is given, but cni is none",
+                    "flannelBackend is given, but cni is " + cni,
                     "remove flannelBackend, or write \"cni: flannel\"");
         }
         var clusterCidrs = cidrs(fields.texts("clusterCidrs"), 8, DEFAULT.clusterCidrs());

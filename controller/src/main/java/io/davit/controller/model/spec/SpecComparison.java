@@ -192,6 +192,7 @@ public record SpecComparison(List<FieldChange> changes, List<Problem> problems) 
             flat.put(path + ".max", "" + pool.max());
             labelsAndTaints(flat, path, pool.labels(), pool.taints());
         }
+        spec.addons().forEach(addon -> flat.putAll(addon.fields()));
         if (spec.selfHealing()) {
             flat.put("selfHealing", "true");
         }

@@ -90,6 +90,7 @@ public final class SpecReader {
         var name =
                 root.required("metadata", root.section("metadata")).flatMap(m -> name(m, problems));
         var spec = root.required("spec", root.section("spec"));
+        var addonReader = new AddonReader(root, problems);
         // As in Compose files, keys that start with x- are a place to define anchors.
         root.keys().stream().filter(key -> key.startsWith("x-")).forEach(root::node);
         root.end();
@@ -119,6 +120,7 @@ public final class SpecReader {
         var pools = new PoolReader(problems).read(body);
         var spareAfter = new SparesReader(problems).read(body.section("spares"));
         boolean selfHealing = body.flag("selfHealing").map(it -> it.value()).orElse(false);
+        var addons = addonReader.read(body, network.cni(), server);
         var hostReader = new HostReader(problems);
         var hosts = hostReader.read(body);
         var upgrade =
@@ -160,6 +162,7 @@ public final class SpecReader {
                         pools,
                         spareAfter,
                         selfHealing,
+                        addons,
                         hosts));
     }
 

@@ -69,6 +69,17 @@ final class YamlNodes {
         return root;
     }
 
+    /** Returns all documents that are not empty. */
+    List<YamlTree> documents() throws Unreadable {
+        var documents = new ArrayList<YamlTree>();
+        while (events.hasNext()) {
+            if (events.next() instanceof NodeEvent start && !isEmpty(start)) {
+                documents.add(node(start, 1));
+            }
+        }
+        return documents;
+    }
+
     private static boolean isEmpty(NodeEvent event) {
         return event instanceof ScalarEvent scalar && scalar.getValue().isEmpty();
     }

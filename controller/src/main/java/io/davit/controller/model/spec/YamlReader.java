@@ -5,6 +5,7 @@ import io.davit.controller.model.spec.YamlTree.Place;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
@@ -22,7 +23,18 @@ final class YamlReader {
 
     /** Returns the document, or empty if the file is empty or has an unreadable part. */
     Optional<YamlTree> read(byte[] yaml) {
-        return decode(yaml).flatMap(text -> YamlText.prepare(text, problems)).flatMap(this::parse);
+        return decode(yaml)
+                .flatMap(text -> YamlText.prepare(text, problems))
+                .flatMap(text -> parse(text, YamlNodes::document));
+    }
+
+    /** Returns the documents of a manifest, or none if it has an unreadable part. */
+    List<YamlTree> readAll(String text) {
+        return parse(text, nodes -> Optional.of(nodes.documents())).orElse(List.of());
+    }
+
+    private interface Reading<T> {
+        Optional<T> of(YamlNodes nodes) throws YamlNodes.Unreadable;
     }
 
     private Optional<String> decode(byte[] yaml) {
@@ -44,15 +56,15 @@ final class YamlReader {
         }
     }
 
-    private Optional<YamlTree> parse(String text) {
+    private <T> Optional<T> parse(String text, Reading<T> reading) {
         var settings =
                 LoadSettings.builder()
                         .setUseMarks(true)
                         .setCodePointLimit(SpecReader.MAX_BYTES)
                         .build();
         try {
-            return new YamlNodes(new Parse(settings).parseString(text).iterator(), problems)
-                    .document();
+            return reading.of(
+                    new YamlNodes(new Parse(settings).parseString(text).iterator(), problems));
         } catch (YamlNodes.Unreadable e) {
             return Optional.empty();
         } catch (MarkedYamlEngineException e) {

@@ -212,9 +212,18 @@ public record PlanContext(
         return nodes.flatMap(all -> Optional.ofNullable(all.get(name)));
     }
 
+    /** Returns whether nodes cannot become Ready until the user or an add-on installs a CNI. */
+    public boolean awaitsNetwork() {
+        return spec.leavesCniToUser()
+                || (!spec.network().cni().equals("flannel")
+                        && nodes.stream()
+                                .flatMap(all -> all.values().stream())
+                                .noneMatch(node -> node.ready().equals("True")));
+    }
+
     /** What a server is asked until its node is Ready; without a CNI, until it is registered. */
     public ProbeCall nodeIsUp(BoundHost host) {
-        boolean none = spec.network().cni().equals("none");
+        boolean none = awaitsNetwork();
         return new ProbeCall(none ? "node-registered" : "node-ready", Map.of("name", host.name()));
     }
 

@@ -260,7 +260,7 @@ public final class K3sUpgradeRules {
         if (host.k3s().filter(UnitState::running).isEmpty()) {
             return Optional.of("K3s is not running on the host");
         }
-        boolean none = context.spec().network().cni().equals("none");
+        boolean none = context.spec().leavesCniToUser();
         var fine = none ? List.of("True", "False", "") : List.of("True", "");
         return context.node(host.name())
                 .map(node -> fine.contains(node.ready()) ? "" : "the node is not Ready")

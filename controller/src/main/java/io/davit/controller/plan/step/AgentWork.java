@@ -6,6 +6,7 @@ import io.davit.controller.plan.material.Content;
 import io.davit.controller.plan.material.Ref;
 import io.davit.controller.plan.step.Catalog.ArtifactFile;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -324,6 +325,57 @@ public sealed interface AgentWork extends Work {
         public String what() {
             return "the host";
         }
+    }
+
+    /**
+     * A Helm chart or a manifest, applied through the API server on this host.
+     *
+     * @param objects a JSON array of Kubernetes objects, without stored secrets
+     * @param secretValues the chart's values if they refer to secrets, and otherwise empty
+     * @param deletes the objects that the step may delete
+     */
+    @Kind("EnsureAddon")
+    record EnsureAddon(
+            String name,
+            AddonGoal goal,
+            String namespace,
+            String objects,
+            Content secretValues,
+            boolean once,
+            List<String> deletes)
+            implements AgentWork {
+        public EnsureAddon {
+            deletes = List.copyOf(deletes);
+        }
+
+        /** Returns work that only waits until the add-on is healthy. */
+        public static EnsureAddon await(String name) {
+            return new EnsureAddon(name, AddonGoal.AWAIT, "", "[]", Content.of(), false, List.of());
+        }
+
+        /** Returns the content whose digest the agent records after a successful apply. */
+        public Content identity() {
+            var parts = new ArrayList<>(secretValues.parts());
+            parts.addFirst(new Content.Literal(namespace + "\n" + objects));
+            return new Content(parts);
+        }
+
+        @Override
+        public boolean has(Trait trait) {
+            return trait == (goal == AddonGoal.AWAIT ? Trait.READ_ONLY : Trait.IMPLIED_BY_SPEC);
+        }
+
+        @Override
+        public String what() {
+            return "add-on " + name;
+        }
+    }
+
+    /** What a step does with an add-on. */
+    enum AddonGoal {
+        APPLY,
+        AWAIT,
+        REMOVE
     }
 
     /** Of a removed role's data. */

@@ -19,9 +19,12 @@ import java.util.TreeMap;
  *     hosts that cannot be told of are not there; an empty name stands for the cluster as a whole
  * @param additions what others added to services, by spec host name; it may be meant, and apply
  *     leaves it alone
+ * @param unhealthyAddons why an add-on that matches the spec is not ready, by its name
  */
 public record Drift(
-        SortedMap<String, List<String>> hosts, SortedMap<String, List<String>> additions) {
+        SortedMap<String, List<String>> hosts,
+        SortedMap<String, List<String>> additions,
+        SortedMap<String, String> unhealthyAddons) {
 
     private static final Set<Why> DIFFERENCES =
             EnumSet.of(
@@ -34,6 +37,7 @@ public record Drift(
     public Drift {
         hosts = Collections.unmodifiableSortedMap(new TreeMap<>(hosts));
         additions = Collections.unmodifiableSortedMap(new TreeMap<>(additions));
+        unhealthyAddons = Collections.unmodifiableSortedMap(new TreeMap<>(unhealthyAddons));
     }
 
     /**
@@ -44,7 +48,12 @@ public record Drift(
      */
     public static Optional<Drift> of(Plan plan, List<String> names) {
         var differences = new TreeMap<String, List<String>>();
+        var unhealthy = new TreeMap<String, String>();
         for (Step step : plan.steps()) {
+            if (step.work() instanceof AgentWork.EnsureAddon addon
+                    && addon.goal() == AgentWork.AddonGoal.AWAIT) {
+                unhealthy.put(addon.name(), step.reason().note());
+            }
             if (DIFFERENCES.contains(step.reason().why())) {
                 differences
                         .computeIfAbsent(step.host(), _ -> new ArrayList<>())
@@ -65,6 +74,6 @@ public record Drift(
                 differences.putIfAbsent(name, List.of());
             }
         }
-        return Optional.of(new Drift(differences, additions));
+        return Optional.of(new Drift(differences, additions, unhealthy));
     }
 }

@@ -108,7 +108,7 @@ public final class PlanMessages {
             case ClusterLifecycle.NothingToDo(var plan, var spec) ->
                     message.setNothingToDo(
                             plan(plan, Map.of(), List.of()).toBuilder()
-                                    .setOwnCni(spec.network().cni().equals("none")));
+                                    .setOwnCni(spec.leavesCniToUser()));
             case ClusterLifecycle.AsksFirst(var plan) ->
                     message.setNeedsApproval(plan(plan, Map.of(), List.of()));
             case ClusterLifecycle.Refused(var why) ->
@@ -151,6 +151,7 @@ public final class PlanMessages {
                         message.setCheck(change.change())
                                 .setDiff(change.diff())
                                 .addAllKnownAfter(change.deferred());
+                case CheckResult.OfAddon addon -> message.setDiff(addon.diff());
                 case CheckResult.Refused refused ->
                         message.setCheck("would fail: " + refused.why());
                 case CheckResult.CannotTell cannot

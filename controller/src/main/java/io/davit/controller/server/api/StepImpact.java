@@ -30,6 +30,7 @@ final class StepImpact {
                     "emptyDir and ephemeral volumes of evicted Pods";
             case AgentWork.RemoveRole it when it.data() == Disposal.DESTROY ->
                     roleData(step.role(), it.wholeCluster());
+            case AgentWork.EnsureAddon it -> String.join(", ", it.deletes());
             case ControllerWork.MarkEtcdRestored it ->
                     "all changes to Kubernetes objects since snapshot " + it.snapshot().name();
             case ControllerWork.EndBinding it

@@ -45,6 +45,13 @@ final class StepTitles {
                     "uninstall the %s role and %s".formatted(step.role(), disposal(it));
             case AgentWork.StoreBlob it -> ("take etcd snapshot " + it.name()).strip();
             case AgentWork.EnsureBlob it -> "restore etcd data from snapshot " + it.name();
+            case AgentWork.EnsureAddon it ->
+                    switch (it.goal()) {
+                                case APPLY -> "apply ";
+                                case AWAIT -> "wait for ";
+                                case REMOVE -> "remove ";
+                            }
+                            + it.what();
             case AgentWork.Reboot _ -> "reboot the host";
         };
     }

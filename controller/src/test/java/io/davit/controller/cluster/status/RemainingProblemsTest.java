@@ -42,6 +42,8 @@ class RemainingProblemsTest {
                 new Finding.VirtualIpMisplaced("198.18.0.100", List.of("a", "b")),
                 new Finding.SystemWorkloadLacks(
                         new Workload("coredns", 0, 1, "ErrImagePull", Duration.ofHours(1))),
+                new Finding.AddonUnhealthy(
+                        "web", "Deployment.apps shop/web has 0 of 1 Pods available"),
                 new Finding.DiskNearlyFull("w1", new HostHealth.FileSystem("/var", 100, 1)),
                 new Finding.CertificateEnds(
                         "w1",

@@ -246,7 +246,7 @@ public final class TestReadings {
                 health,
                 holders,
                 "https://198.18.0.14:6443",
-                Optional.of(new Drift(drift, additions)),
+                Optional.of(new Drift(drift, additions, new java.util.TreeMap<>())),
                 Optional.empty(),
                 "",
                 paused,

@@ -38,6 +38,7 @@ class SpecSchemaTest {
             """
             apiVersion: davit/v1
             kind: Cluster
+            files: {values.yaml: "replicas: 3", map.yaml: "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}"}
             metadata:
               name: small
               labels: {team: a}
@@ -93,6 +94,18 @@ class SpecSchemaTest {
                       identity_token: {secret: token}
               spares: {after: 15m}
               selfHealing: false
+              addons:
+                - name: web
+                  namespace: shop
+                  chart: {repo: "https://charts.example.test", name: web, version: 1.0.0}
+                  values: {replicas: 2}
+                  valuesFile: null
+                  manifest: null
+                  manifestFile: null
+                  network: false
+                  once: false
+                  timeout: 5m
+                  remove: false
               pools:
                 - name: web
                   role: worker
@@ -155,6 +168,20 @@ class SpecSchemaTest {
                     Map.entry("tls.insecure_skip_verify", true),
                     Map.entry("secret", "other"),
                     Map.entry("selfHealing", true),
+                    Map.entry("addons[0].name", "db"),
+                    Map.entry("addons[0].namespace", "bank"),
+                    Map.entry("chart.repo", "https://other.example.test"),
+                    Map.entry("chart.name", "db"),
+                    Map.entry("chart.version", "1.0.1"),
+                    Map.entry("addons[0].values", Map.of("replicas", 1)),
+                    Map.entry("addons[0].valuesFile", "values.yaml"),
+                    Map.entry(
+                            "addons[0].manifest",
+                            "{apiVersion: v1, kind: Secret, metadata: {name: a}}"),
+                    Map.entry("addons[0].manifestFile", "map.yaml"),
+                    Map.entry("addons[0].once", true),
+                    Map.entry("addons[0].timeout", "6m"),
+                    Map.entry("addons[0].remove", true),
                     Map.entry("spares.after", "1h"),
                     Map.entry("pools[0].name", "db"),
                     Map.entry("pools[0].max", 51),
@@ -322,8 +349,16 @@ class SpecSchemaTest {
                         // what goes without the value that it was for
                         var goes =
                                 Map.of(
-                                        "hosts[0].roles", List.of("labels", "taints"),
-                                        "network.cni", List.of("flannelBackend"));
+                                        "hosts[0].roles",
+                                        List.of("labels", "taints"),
+                                        "addons[0].valuesFile",
+                                        List.of("values"),
+                                        "addons[0].manifest",
+                                        List.of("chart", "values"),
+                                        "addons[0].manifestFile",
+                                        List.of("chart", "values"),
+                                        "network.cni",
+                                        List.of("flannelBackend"));
                         goes.getOrDefault(end, List.of())
                                 .forEach(child(whole, section.yamlPath())::remove);
                         ReadSpec read = reader(yaml(whole));
@@ -353,6 +388,9 @@ class SpecSchemaTest {
         fields.removeAll(Set.of(".apiVersion", ".kind", "metadata.name", "spec.pools[0].role"));
         // Davit ignores the first two; a channel is compared as the version that it selects.
         fields.removeAll(Set.of("metadata.labels", "metadata.annotations", "spec.k3s.channel"));
+        // Files are compared as values and manifests. AddonReaderTest covers network, which needs
+        // another CNI.
+        fields.removeAll(Set.of(".files", "spec.addons[0].network"));
         assertThat(compared).isEqualTo(fields);
     }
 

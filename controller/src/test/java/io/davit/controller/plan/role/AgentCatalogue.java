@@ -107,6 +107,7 @@ final class AgentCatalogue {
         switch (step.work()) {
             case AgentWork.PrepareRole _ -> find(role);
             case AgentWork.RemoveRole _ -> find(role);
+            case AgentWork.EnsureAddon _ -> assertThat(role).isEqualTo("control-plane");
             case AgentWork.Reboot _ -> find(role);
             case AgentWork.EnsureArtifact it -> find(role + " artifact " + it.artifact());
             case AgentWork.FetchArtifact it -> find(role + " artifact " + it.file().artifact());

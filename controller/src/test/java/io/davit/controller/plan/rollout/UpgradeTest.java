@@ -369,6 +369,7 @@ public class UpgradeTest {
                         seen.etcd(),
                         seen.takenAddresses(),
                         seen.lackingWorkloads(),
+                        Map.of(),
                         Map.of());
 
         var plan =

@@ -49,4 +49,7 @@ public sealed interface Comparison {
 
     /** It cannot be told without doing it. */
     record Unclear(String why) implements Comparison {}
+
+    /** The state of an add-on, which the controller compares with the spec. */
+    record OfAddon(io.davit.proto.agent.v1.AddonState state) implements Comparison {}
 }

@@ -46,6 +46,7 @@ final class Checker {
                                     .addAllDeferred(different.deferred())
                                     .setRestarts(different.restarts()));
                 }
+                case Comparison.OfAddon addon -> result.setAddon(addon.state());
                 case Comparison.Unclear unclear ->
                         result.setCannotTell(CannotTell.newBuilder().setWhy(unclear.why()));
             }

@@ -25,6 +25,12 @@ final class JournaledStep {
     }
 
     private static Step withoutContent(Step step, Catalogue catalogue, SlotDigests digests) {
+        if (step.hasEnsureAddon()) {
+            return step.toBuilder()
+                    .setEnsureAddon(
+                            step.getEnsureAddon().toBuilder().clearObjects().clearSecretValues())
+                    .build();
+        }
         if (!step.hasWriteFile() || !step.getWriteFile().hasContent()) {
             return step;
         }

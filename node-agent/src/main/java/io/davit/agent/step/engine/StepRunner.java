@@ -170,6 +170,7 @@ final class StepRunner {
                             .formatted(
                                     step.getEnsureBlob().getBlob(), step.getEnsureBlob().getName());
             case STORE_BLOB -> "create " + step.getStoreBlob().getBlob();
+            case ENSURE_ADDON -> "apply add-on " + step.getEnsureAddon().getName();
             case REBOOT -> "reboot";
             case KIND_NOT_SET -> "run step " + step.getStepId();
         };

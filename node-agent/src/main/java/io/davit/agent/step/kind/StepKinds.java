@@ -25,6 +25,7 @@ public final class StepKinds {
     private final StepKind madeOfBlob = new EnsureBlobKind();
     private final StepKind blob;
     private final StepKind reboot;
+    private final StepKind addon;
 
     public StepKinds(HostSystem system, Catalogue catalogue, String arch) {
         var guard = new EtcdGuard(system);
@@ -36,6 +37,7 @@ public final class StepKinds {
         this.service = new EnsureServiceKind(guard);
         this.remove = new RemoveRoleKind(guard, catalogue);
         this.blob = new StoreBlobKind(system);
+        this.addon = new EnsureAddonKind(system);
         this.reboot = new RebootKind(guard, catalogue);
     }
 
@@ -54,6 +56,7 @@ public final class StepKinds {
             case REMOVE_ROLE -> Optional.of(remove);
             case ENSURE_BLOB -> Optional.of(madeOfBlob);
             case STORE_BLOB -> Optional.of(blob);
+            case ENSURE_ADDON -> Optional.of(addon);
             case REBOOT -> Optional.of(reboot);
             case KIND_NOT_SET -> Optional.empty();
         };

@@ -114,7 +114,7 @@ final class ServerConfig {
 
     private static void network(
             Map<String, Object> config, ClusterSpec spec, Optional<String> flannelInterface) {
-        if (spec.network().cni().equals("none")) {
+        if (!spec.network().cni().equals("flannel")) {
             config.put("flannel-backend", "none");
             config.put("disable-network-policy", true);
         } else {

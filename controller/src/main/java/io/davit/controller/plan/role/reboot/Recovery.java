@@ -75,7 +75,7 @@ final class Recovery {
 
     /** Then no node gets ready, and it is enough that it is registered. */
     private boolean withoutCni() {
-        return context.spec().network().cni().equals("none");
+        return context.spec().leavesCniToUser();
     }
 
     /**

@@ -243,7 +243,7 @@ public final class WorkerRole implements RolePlanner {
      * later; until then its unit is "activating". Without a CNI no node gets Ready.
      */
     private static boolean isReady(PlanContext context, BoundHost host) {
-        boolean none = context.spec().network().cni().equals("none");
+        boolean none = context.awaitsNetwork();
         return context.node(host.name())
                 .map(NodeState::ready)
                 .filter(ready -> ready.equals("True") || none && ready.equals("False"))
