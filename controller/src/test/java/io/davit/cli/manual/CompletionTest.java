@@ -120,7 +120,15 @@ class CompletionTest {
         assertThat(fish("davit status -o ").lines().map(line -> line.split("\t")[0]))
                 .containsExactlyInAnyOrder("json", "text", "wide", "yaml");
         assertThat(fish("davit spec example ").lines())
-                .containsExactlyInAnyOrder("one-host", "small", "ha", "pool");
+                .containsExactlyInAnyOrder(
+                        "one-host",
+                        "small",
+                        "ha",
+                        "pool",
+                        "cilium",
+                        "gitops",
+                        "longhorn",
+                        "metallb");
         assertThat(fish("davit backup ").lines()).contains("davit");
     }
 }
