@@ -46,6 +46,7 @@ class RetiredHostTest {
                             "k3s-agent", Desired.STOPPED, Map.of(), List.of(), false),
                     new AgentWork.RunAction("node-cordon", Map.of()),
                     new AgentWork.PrepareRole(List.of()),
+                    AgentWork.EnsureAddon.await("web"),
                     new AgentWork.StoreBlob("snapshot", "wanted"),
                     new AgentWork.EnsureHeldPackage(
                             "haproxy",
