@@ -40,7 +40,7 @@ final class ProbeToWireTest {
                                                         "d88662f1402c7be0", "e1", true)),
                                         "3.3"),
                                 new ProbeDetails.EtcdStorage(
-                                        new ProbeDetails.EtcdNumbers(true, false, false, 3, 2, 4),
+                                        new ProbeDetails.EtcdNumbers(true, true, true, 3, 2, 4),
                                         true,
                                         5,
                                         6,
