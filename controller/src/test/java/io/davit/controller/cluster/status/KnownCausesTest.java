@@ -15,6 +15,10 @@ class KnownCausesTest {
     /** Texts as programs say them → words of the cause that must be found. */
     private static final Map<String, String> TEXTS =
             Map.ofEntries(
+                    Map.entry(
+                            "error getting node subnet: failed to find interface with specified"
+                                    + " node ip",
+                            "old address"),
                     Map.entry("etcdserver: corrupt cluster", "CORRUPT alarm"),
                     Map.entry(
                             "open /etc/etcd/pki/peer.key: no such file or directory",
