@@ -186,7 +186,7 @@ class PlantedFaultsIT {
         }
         String line =
                 command.group(1).replace("FILE", spec.toString()).replace("HOST", fault.host());
-        cluster.davit((line + " --yes").split(" ", -1)).ok();
+        cluster.davit((line.startsWith("repair") ? line + " --yes" : line).split(" ", -1)).ok();
 
         await().atMost(TIMEOUT).untilAsserted(() -> cluster.davit("status").ok());
     }
