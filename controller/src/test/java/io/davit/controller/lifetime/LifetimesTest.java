@@ -2,6 +2,7 @@ package io.davit.controller.lifetime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,19 @@ class LifetimesTest {
                     .isEqualTo(Optional.empty());
         }
         System.out.printf("lifetimes: %d from seed %d, %d events%n", LIFETIMES, SEED, events);
+    }
+
+    /** The answer to the removal of the second of two members is lost. */
+    @Test
+    void aMemberThatEtcdHasAlreadyRemovedDoesNotCountTowardsQuorum() {
+        var events =
+                List.of(
+                        new Event(Event.Kind.ETCD_MEMBERS, 911488),
+                        new Event(Event.Kind.MACHINE_BURNS, 675502),
+                        new Event(Event.Kind.SESSION_ENDS, 26495),
+                        new Event(Event.Kind.ETCD_MEMBERS, 982284));
+
+        assertThat(new Lifetime(6002, events).live(Build.GOOD)).isEmpty();
     }
 
     /** Most go through a version that no file names. */

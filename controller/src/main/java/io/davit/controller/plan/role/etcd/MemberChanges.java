@@ -93,6 +93,9 @@ final class MemberChanges {
         if (!members.contains(member)) {
             return Optional.empty(); // it never had a vote
         }
+        if (hasAlreadyLeft(context, member, members)) {
+            return Optional.empty();
+        }
         var lost = withoutQuorum(context, members);
         if (lost.isPresent()) {
             return lost;
@@ -112,6 +115,17 @@ final class MemberChanges {
                                                 + " in the same apply")
                                 .at(member.host(), ROLE))
                 : Optional.empty();
+    }
+
+    /**
+     * etcd has removed the member, but the controller lost the answer before it could record that.
+     */
+    private static boolean hasAlreadyLeft(
+            PlanContext context, Member member, List<Member> members) {
+        return context.record().etcd() instanceof EtcdState.Bootstrapped etcd
+                && etcd.change().equals(Optional.of(new Leaving(member)))
+                && !context.hasEtcdVote(member.hostId())
+                && members.stream().anyMatch(it -> context.hasEtcdVote(it.hostId()));
     }
 
     /** Why nobody can join or leave, nor anything be written, until others are back. */
