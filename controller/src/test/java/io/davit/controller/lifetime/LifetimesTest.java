@@ -40,6 +40,17 @@ class LifetimesTest {
         assertThat(new Lifetime(6002, events).live(Build.GOOD)).isEmpty();
     }
 
+    @Test
+    void anApplyThatFinishesACancelledRepairUsesANewDataDirectory() {
+        var events =
+                List.of(
+                        new Event(Event.Kind.ETCD_MEMBERS, 590212),
+                        new Event(Event.Kind.CANCELLED, 25447),
+                        new Event(Event.Kind.ETCD_DISK_LOST, 128464));
+
+        assertThat(new Lifetime(6533, events).live(Build.GOOD)).isEmpty();
+    }
+
     /** Most go through a version that no file names. */
     @Test
     void upgradesGoOnWhateverHappensToThem() {

@@ -91,9 +91,15 @@ record Membership(
 
     /** One that was a member before, or half of one, never starts from what it has of that. */
     private static Member member(PlanContext context, Bootstrapped etcd, BoundHost host) {
-        String membership = etcd.incarnation() + " " + context.record().generation();
-        var next = EtcdBootstrap.member(host, EtcdBootstrap.name(membership));
         var there = host.inventory(MemberWork.ROLE).dataDirectories();
+        // A repair keeps the generation, and the previous directory may be on a disk that returns.
+        long repairs = there.stream().filter(it -> it.startsWith("set-aside-")).count();
+        String membership =
+                etcd.incarnation()
+                        + " "
+                        + context.record().generation()
+                        + (repairs == 0 ? "" : " repair " + repairs);
+        var next = EtcdBootstrap.member(host, EtcdBootstrap.name(membership));
         for (int again = 1; there.contains(next.dataDirectory()); again++) {
             next = EtcdBootstrap.member(host, EtcdBootstrap.name(membership + " " + again));
         }
