@@ -12,12 +12,10 @@ import io.davit.cli.common.Output;
 import io.davit.cli.common.OutputCommand;
 import io.davit.proto.operator.v1.ChangeResponse;
 import io.davit.proto.operator.v1.Host;
-import io.davit.proto.operator.v1.ListHostsRequest;
 import io.davit.proto.operator.v1.Plan;
 import io.davit.proto.operator.v1.RebootHostsRequest;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -113,31 +111,17 @@ final class HostsRebootCommand extends OutputCommand {
     }
 
     private RebootHostsRequest request(Connection controller) {
-        List<Host> hosts =
-                controller
-                        .ask(c -> c.hosts().list(ListHostsRequest.getDefaultInstance()))
-                        .getHostsList()
-                        .stream()
-                        .filter(host -> !host.getNameInCluster().isEmpty())
-                        .toList();
+        var hosts = ClusterHosts.of(controller);
         var clusters = new TreeSet<String>();
         var request =
                 RebootHostsRequest.newBuilder()
                         .setAllowDowntime(downtime.isAllowed())
                         .setForceDrain(forceDrain);
         if (needed) {
-            clusters.addAll(names.isEmpty() ? clusters(hosts, _ -> true) : names);
+            clusters.addAll(names.isEmpty() ? clusters(hosts.all()) : names);
         } else {
             for (String name : names) {
-                var found = clusters(hosts, host -> isNamed(host, name));
-                if (found.isEmpty()) {
-                    throw new CliException(
-                            ExitCode.FAILED,
-                            "cannot reboot %s: no cluster has a host with this name"
-                                    .formatted(name),
-                            "run davit hosts to list the hosts as CLUSTER/NAME");
-                }
-                clusters.addAll(found);
+                clusters.addAll(clusters(hosts.named(name, "reboot")));
                 request.addHosts(name.substring(name.indexOf('/') + 1));
             }
         }
@@ -156,12 +140,7 @@ final class HostsRebootCommand extends OutputCommand {
         return request.setCluster(clusters.first()).build();
     }
 
-    private static boolean isNamed(Host host, String name) {
-        return name.equals(host.getNameInCluster())
-                || name.equals(host.getCluster() + "/" + host.getNameInCluster());
-    }
-
-    private static List<String> clusters(List<Host> hosts, Predicate<Host> which) {
-        return hosts.stream().filter(which).map(Host::getCluster).distinct().toList();
+    private static List<String> clusters(List<Host> hosts) {
+        return hosts.stream().map(Host::getCluster).toList();
     }
 }

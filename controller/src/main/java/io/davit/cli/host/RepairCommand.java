@@ -12,7 +12,6 @@ import io.davit.cli.common.Output;
 import io.davit.cli.common.OutputCommand;
 import io.davit.proto.operator.v1.ChangeResponse;
 import io.davit.proto.operator.v1.Host;
-import io.davit.proto.operator.v1.ListHostsRequest;
 import io.davit.proto.operator.v1.Plan;
 import io.davit.proto.operator.v1.RepairHostRequest;
 import java.util.List;
@@ -107,22 +106,8 @@ public final class RepairCommand extends OutputCommand {
     }
 
     private Host find(Connection controller) {
-        List<Host> found =
-                controller
-                        .ask(c -> c.hosts().list(ListHostsRequest.getDefaultInstance()))
-                        .getHostsList()
-                        .stream()
-                        .filter(host -> !host.getNameInCluster().isEmpty())
-                        .filter(host ->
-                                name.equals(host.getNameInCluster()) || name.equals(fullName(host)))
-                        .toList();
-        var names = found.stream().map(RepairCommand::fullName).distinct().sorted().toList();
-        if (names.isEmpty()) {
-            throw new CliException(
-                    ExitCode.FAILED,
-                    "cannot repair %s: no cluster has a host with this name".formatted(name),
-                    "run davit hosts to list the hosts as CLUSTER/NAME");
-        }
+        List<Host> found = ClusterHosts.of(controller).named(name, "repair");
+        var names = found.stream().map(ClusterHosts::fullName).distinct().sorted().toList();
         if (names.size() > 1) {
             throw new CliException(
                     ExitCode.USAGE,
@@ -130,9 +115,5 @@ public final class RepairCommand extends OutputCommand {
                     "specify one of " + String.join(", ", names));
         }
         return found.getFirst();
-    }
-
-    private static String fullName(Host host) {
-        return host.getCluster() + "/" + host.getNameInCluster();
     }
 }
