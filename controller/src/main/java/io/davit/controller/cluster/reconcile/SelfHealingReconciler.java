@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Repairs a cluster whose spec sets {@code selfHealing}. Each repair is an ordinary operation, with
- * its guards and its audit record, and none accepts downtime. See docs/self-healing.md.
+ * its guards and its audit record. docs/self-healing.md lists the limits.
  */
 public final class SelfHealingReconciler implements ClusterReconciler {
 

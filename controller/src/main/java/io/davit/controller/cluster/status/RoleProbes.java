@@ -143,8 +143,8 @@ final class RoleProbes {
             for (String probe : PROBES.getOrDefault(role, List.of())) {
                 if (probe.equals(Watched.VIRTUAL_IP)
                         && cluster.spec().cluster().endpoint().virtualIp().isEmpty()) {
-                    continue; // keepalived's configuration stays after the virtual IP leaves the
-                    // spec
+                    // keepalived's configuration stays after the virtual IP leaves the spec.
+                    continue;
                 }
                 var reading = reading(id, role, ProbeCall.of(probe));
                 if (reading.isEmpty()) {

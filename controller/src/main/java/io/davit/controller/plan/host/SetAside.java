@@ -39,6 +39,11 @@ public final class SetAside {
         return "set-aside-" + (last + 1);
     }
 
+    /** Returns the number of the role's set-aside directories, including unfinished ones. */
+    public static long count(RoleInventory inventory) {
+        return inventory.dataDirectories().stream().filter(NAME.asMatchPredicate()).count();
+    }
+
     /** Returns whether the agent has finished moving the role's data to this directory. */
     public static boolean isDone(BoundHost host, Role role, String name) {
         return host.inventory(role.text()).dataDirectories().contains(name);

@@ -3,6 +3,7 @@ package io.davit.controller.plan.role.etcd;
 import io.davit.controller.model.observed.RoleInventory.UnitState;
 import io.davit.controller.model.spec.Role;
 import io.davit.controller.plan.context.PlanContext;
+import io.davit.controller.plan.host.SetAside;
 import io.davit.controller.plan.step.BoundHost;
 import io.davit.controller.plan.step.EtcdState.Bootstrapped;
 import io.davit.controller.plan.step.EtcdState.Joining;
@@ -93,7 +94,7 @@ record Membership(
     private static Member member(PlanContext context, Bootstrapped etcd, BoundHost host) {
         var there = host.inventory(MemberWork.ROLE).dataDirectories();
         // A repair keeps the generation, and the previous directory may be on a disk that returns.
-        long repairs = there.stream().filter(it -> it.startsWith("set-aside-")).count();
+        long repairs = SetAside.count(host.inventory(MemberWork.ROLE));
         String membership =
                 etcd.incarnation()
                         + " "
